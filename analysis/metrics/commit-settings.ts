@@ -10,7 +10,7 @@ const NAMES_MAX = 3
 const OF_DETECTION =
   /^--(?:suspicion|confirmations|relays|local-health|buddy|nack|tcp-ping|trust|pause|witnesses|isolation)/
 
-type Side = Pick<Executed, 'defaults' | 'overridden' | 'unbuilt'> | undefined
+type Side = Pick<Executed, 'defaults' | 'overridden' | 'unbuilt' | 'unlikeRun'> | undefined
 
 /**
  * An idle cluster and a count of instructions use few of the settings, so by default every changed one is a finding. With
@@ -42,6 +42,27 @@ export function findingsOfCommits(
       code: 'change-not-built',
       message: `the commit changes ${shortList(files)}, which the build of the member does not use`,
       advice: 'To measure that change, build a member of your own with --build and --start.',
+    })
+  }
+  return [...findings, ...findingsOfLastRun(candidate?.unlikeRun)]
+}
+
+export function findingsOfLastRun(
+  { build, variables, isNamedInChange }: Executed['unlikeRun'] = { variables: [] },
+): Finding[] {
+  const findings: Finding[] = []
+  if (build !== undefined) {
+    findings.push({
+      code: 'other-program',
+      message: `${build} gives another program than you built from the same source`,
+      advice: 'Add --build with the command that you use. It is remembered for this folder.',
+    })
+  }
+  if (variables.length > 0) {
+    findings.push({
+      code: isNamedInChange ? 'other-program' : 'other-variables',
+      message: `${shortList(variables)} ${variables.length === 1 ? 'differs' : 'differ'} from the environment of the last run`,
+      advice: 'Use the same variables for both commands, or repeat the run with these.',
     })
   }
   return findings

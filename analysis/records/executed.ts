@@ -47,6 +47,15 @@ export const executed = z.object({
   inputs: z.string().optional(),
   /** For a project: a digest of what its members can load, which another build of the same program repeats. Absent up to version 0.13.0. */
   content: z.string().optional(),
+  /** For a candidate: the variables that the last `run` had otherwise, and the derived build if that gave another program than it measured. */
+  unlikeRun: z
+    .object({
+      variables: z.array(z.string()).readonly(),
+      /** A changed source file names one of them. */
+      isNamedInChange: z.boolean().optional(),
+      build: z.string().optional(),
+    })
+    .optional(),
   /** The rights that decide which instruments can be used. Absent up to version 0.13.0. */
   rights: z.array(z.string()).readonly().optional(),
 })

@@ -42,6 +42,9 @@ import { mark, type memberStatus, timeline } from './timeline.ts'
 import { FORWARDINGS, LOOPBACKS, networkTraffic } from './traffic.ts'
 import { updates } from './updates.ts'
 
+const compareNeeds = z.enum(['commit', 'build', 'start'])
+export type CompareNeeds = z.infer<typeof compareNeeds>
+
 export const SCHEMA_VERSION = 2
 
 const seconds = z.number()
@@ -349,6 +352,8 @@ const runRecord = z.object({
   /** From the context switches of a program other than our agent. If those were wanted, and are missing or show too few round trips, `undivided` says why. */
   typicalRoundTrip: typicalRoundTrip.exactOptional(),
   undivided: undivided.exactOptional(),
+  /** What a bare `compare` would have lacked in the folder of this run: a commit, `--build`, or `--start` with its credentials. */
+  compareNeeds: compareNeeds.exactOptional(),
   /** What an inferred RTT assumes, because the packets do not show it. */
   rttAssumptions: z.array(rttAssumption).exactOptional(),
   /** The other kinds of request that could be the probe, the slowest first. They cover at most two minutes of the run. */

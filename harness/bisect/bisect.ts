@@ -122,7 +122,13 @@ export async function bisect(request: BisectRequest): Promise<Bisection> {
 async function buildCommit(request: BisectRequest, revision: Revision): Promise<Build> {
   const { repositoryFolder = process.cwd(), runOptions, signal, observer, settings } = request
   const needs = await clusterNeeds(runOptions)
-  const building = { signal, observer, needs, project: runOptions.project }
+  const building = {
+    signal,
+    observer,
+    needs,
+    project: runOptions.project,
+    isRemote: Boolean(runOptions.hosts),
+  }
   return await buildSide(repositoryFolder, revision, building, settings)
 }
 

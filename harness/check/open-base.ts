@@ -1,10 +1,9 @@
 /** Builds a commit for conformance cases: a side of `check --against`, or one that `bisect` visits. */
-import { basename, dirname, join } from 'node:path'
+import { basename, dirname } from 'node:path'
 import { agentEntry } from '../../agent/entry.ts'
 import { CASE_MEMBERS } from '../../analysis/conformance/guarantees.ts'
-import { shortList } from '../../analysis/metrics/commit-settings.ts'
 import { describeRelation, relatePrograms } from '../../analysis/metrics/program-relation.ts'
-import { CODE_FILE, type Executed } from '../../analysis/records/executed.ts'
+import type { Executed } from '../../analysis/records/executed.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import {
   openSimulated,
@@ -15,9 +14,7 @@ import { repositoryAt } from '../machine/git.ts'
 import { refuse } from '../machine/option.ts'
 import { UnmeasurableError } from '../measurements/building/build-checkout.ts'
 import { agentDefaults } from '../measurements/building/commit-defaults.ts'
-import { isMemberSource, readCommitFiles } from '../measurements/building/commit-files.ts'
-import { namedFiles } from '../measurements/building/executed-files.ts'
-import { ignoredInputs } from '../measurements/building/ignored-files.ts'
+import { readCommitFiles } from '../measurements/building/commit-files.ts'
 import { type Revision, resolveRevision, workingTree } from '../measurements/building/revision.ts'
 import { type Build, buildSide, libraryFacts } from '../measurements/building/side.ts'
 import { protocolOfBuild } from '../measurements/building/side-settings.ts'
@@ -26,8 +23,6 @@ import { ADAPTER_FILE, isFolder } from '../subjects/project-folder.ts'
 import type { SettingsRequest } from '../subjects/settings.ts'
 import { openSubject, type Subject } from '../subjects/subject.ts'
 import type { CheckPlan } from './plan.ts'
-
-const BUILD_FILE = /(?:^|\/)(?:\w*[Mm]akefile|CMakeLists\.txt)$|\.(?:sh|mk|cmake|gradle|toml)$/
 
 export type OpenedBase = {
   readonly name: string
@@ -94,7 +89,7 @@ export async function openBase(
   const commit = { name: ref, sha: revision.commit.sha }
   if (settings.simulate && isOurAgent(spec)) refuseSimulatedAgent()
   try {
-    const building = { ...buildingOf(spec, context), candidate: await workingTree(repository) }
+    const building = { ...buildingOf(spec, context), other: await workingTree(repository) }
     const built = await buildCommit('.', revision, settings, building)
     // If both sides ran one program, every new failure would count as known.
     const shared = sharedFile(built.build, repository)
@@ -109,8 +104,8 @@ export async function openBase(
 
 /**
  * The other side of `check --against`, once `inPlace` has been opened as for any check. A build in the working tree may
- * keep an earlier commit's output, and a built-in name means an installed release, so the working tree is built from a
- * fresh checkout, as the base is. Throws if the two sides would not each run their own code.
+ * keep an earlier commit's output, and a built-in name means an installed release, so the working tree is built in a
+ * view, as the base is. Throws if the two sides would not each run their own code.
  */
 export async function openWorkingTree(
   spec: string | undefined,
@@ -122,7 +117,12 @@ export async function openWorkingTree(
   const repository = await repositoryAt(folderOf(spec))
   const own = isBuiltFromContent(inPlace, repository)
     ? undefined
-    : await buildWorkingTree(repository, settings, buildingOf(spec, context), { inPlace, base })
+    : await buildWorkingTree(
+        repository,
+        settings,
+        { ...buildingOf(spec, context), other: base?.build.revision },
+        base,
+      )
   // Either build may have replaced a file that the base runs.
   await base?.build.confirm?.()
   if (own === undefined)
@@ -166,43 +166,14 @@ async function buildWorkingTree(
   repository: string,
   settings: Parameters<typeof buildCommit>[2],
   building: Parameters<typeof buildCommit>[3],
-  { inPlace, base }: { readonly inPlace: Subject; readonly base: BuiltCommit | undefined },
-): Promise<BuiltCommit | undefined> {
-  const tryBuild = async (ignored: string[]): Promise<BuiltCommit | UnmeasurableError> => {
-    try {
-      return await buildCommit('.', await workingTree(repository, ignored), settings, building)
-    } catch (error) {
-      if (!(error instanceof UnmeasurableError) || building.signal.aborted) throw error
-      return error
-    }
-  }
-  let result = await tryBuild([])
-  const generated =
-    result instanceof UnmeasurableError ? await generatedFiles(repository, inPlace, base) : []
-  if (generated.length > 0) {
-    building.observer.note(
-      `A checkout of the working tree does not build. Trying again with ${shortList(generated)}, which git ignores.`,
-    )
-    result = await tryBuild(generated)
-  }
-  if (!(result instanceof UnmeasurableError)) return result
-  if (base !== undefined) throw result
-  return undefined
-}
-
-/** The ignored files that a build may need. The program itself is never among them, because it may be stale. */
-async function generatedFiles(
-  repository: string,
-  inPlace: Subject,
   base: BuiltCommit | undefined,
-): Promise<string[]> {
-  const { checkout } = await workingTree(repository)
-  const isRecipe = (path: string): boolean => isMemberSource(path) || BUILD_FILE.test(path)
-  const files = await readCommitFiles({ repository, checkout, tree: repository }, isRecipe)
-  const program = namedFiles(inPlace)
-  const isWanted = (path: string): boolean =>
-    (CODE_FILE.test(path) || files.refersTo(path)) && !program.includes(join(repository, path))
-  return await ignoredInputs(repository, base?.build.source?.tree, isWanted)
+): Promise<BuiltCommit | undefined> {
+  try {
+    return await buildCommit('.', await workingTree(repository), settings, building)
+  } catch (error) {
+    if (!(error instanceof UnmeasurableError) || building.signal.aborted || base) throw error
+    return undefined
+  }
 }
 
 function isOurAgent(spec: string | undefined): spec is undefined | 'swimbench' {

@@ -31,7 +31,14 @@ export async function buildSides(
   const { repositoryFolder, revisions, signal, observer, runOptions } = plan
   const { project, hosts, peers } = runOptions
   const needs = { ...(await clusterNeeds(runOptions)), prefersHosts: plan.question.kind === 'all' }
-  const building = { signal, observer, project, needs, startsAlone: !hosts && !peers }
+  const building = {
+    signal,
+    observer,
+    project,
+    needs,
+    isRemote: Boolean(hosts),
+    startsAlone: !hosts && !peers,
+  }
   const settings = prefersFastProbes ? withFastProbes(runOptions, plan.settings) : plan.settings
   await requireNetworkOfRuns(Object.values(revisions), runOptions, plan)
   const builds = await buildPair(repositoryFolder, revisions, building, settings)

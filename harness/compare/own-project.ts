@@ -1,19 +1,15 @@
 /** What a comparison of the user's own commits settles before anything is built: their command, and whether they can be timed. */
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import { BLOCKS_MIN } from '../../analysis/compare/metrics/judge.ts'
 import { announceUntimed } from '../cluster/recipe/choose-network.ts'
-import { commandWords } from '../machine/command-words.ts'
 import { isMasked, maskCommand } from '../machine/credentials.ts'
 import { checkoutAround } from '../machine/files/read.ts'
 import { shaOf } from '../machine/git.ts'
-import { jsonObject } from '../machine/json-object.ts'
-import { type LastCommand, lastCommand } from '../machine/last-command.ts'
+import type { LastCommand } from '../machine/last-command.ts'
 import { refuse } from '../machine/option.ts'
 import { type ProjectCommands, projectAt } from '../measurements/building/side.ts'
-import { readManifest } from '../subjects/building/checkout.ts'
-import { buildOfCommand, projectBuild } from '../subjects/building/project-build.ts'
-import { withoutShell } from '../subjects/command-line.ts'
+import { nearestRun } from '../subjects/building/build-of-run.ts'
 import { hasAdapter, nearestFolder } from '../subjects/project-folder.ts'
 import { implementationNamed, isBuiltInName, subjectFolder } from '../subjects/registry.ts'
 import { commandsIn, quotedCommands } from '../subjects/typed-commands.ts'
@@ -25,15 +21,15 @@ import type { Request } from './plan.ts'
 const OWN_AGENT = 'agent/protocol/presets.ts'
 
 /**
- * The last `run` in the working directory, if the sides are commits that nothing else says how to start.
+ * The last `run` in the working directory or above it, if the sides are commits that nothing else says how to start.
  * `hasFlags`: the user has said how to measure, so stored results would not answer anyway.
  */
 export async function lastRunFor(
   sides: readonly string[],
   resultsDir: string,
   hasFlags: boolean,
-): Promise<LastCommand | undefined> {
-  const [last, repository] = [await lastCommand('.'), checkoutAround('.')]
+): ReturnType<typeof nearestRun> {
+  const [last, repository] = [await nearestRun('.'), checkoutAround('.')]
   if (last === undefined || repository === undefined || !(await areCommits(sides))) return undefined
   if (subjectFolder('.') !== undefined || existsSync(join(repository, OWN_AGENT))) return undefined
   if (!hasFlags && (await isAnsweredWithout(last, sides, resultsDir))) return undefined
@@ -46,31 +42,18 @@ export async function lastRunFor(
   return last
 }
 
-/**
- * `--start` runs a program in git as it is. But after an edit, a committed binary is out of date, and a fresh checkout lacks the
- * packages with which the last run started a script. Undefined for a program that is not in git, whose build follows by itself.
- */
-export async function buildOfTrackedProgram(start: string): Promise<string | undefined> {
-  if ((await buildOfCommand(start, '.')) !== undefined) return undefined
-  const build = projectBuild(commandWords(withoutShell(start)))
-  // In a fresh checkout, a committed output is as new as its sources.
-  if (!build?.includes('node_modules')) return build?.replace(/(?<=^|&& )make\b/, 'make -B')
-  const { dependencies } = jsonObject(readManifest('.', 'package.json')) ?? {}
-  // A build script may make the committed script, with tools among the `devDependencies`.
-  const isNeeded = Object.keys(Object(dependencies)).length > 0 || build.includes(' run ')
-  return isNeeded && existsSync('node_modules') ? build : undefined
-}
-
 /** The user has not typed these now, so they are printed before they run. */
 export async function describeCommands(
   commands: ProjectCommands,
   flags: readonly string[] = [],
+  folder = '.',
 ): Promise<string[]> {
   const build = commands.build ?? (await projectAt('.', commands))?.currentBuild
+  const place = relative('.', folder) || 'this folder'
   return [
     commandsIn(commands.start).length > 1
-      ? `Using the commands of the last run in this folder: ${quotedCommands(commands.start)}`
-      : `Using the command of the last run in this folder: ${commands.start}`,
+      ? `Using the commands of the last run in ${place}: ${quotedCommands(commands.start)}`
+      : `Using the command of the last run in ${place}: ${commands.start}`,
     ...(flags.length === 0 ? [] : [`Its cluster had: ${flags.join(' ')}`]),
     ...(build === undefined ? [] : [`Each side is built with: ${maskCommand(build)}`]),
   ]

@@ -209,7 +209,7 @@ export async function performCompare(
 
 /**
  * Supplies `--start` where neither a flag nor an adapter does, with the options of that run's cluster. The build follows from it,
- * unless `--build` is given.
+ * unless `--build` is given, now or earlier.
  */
 async function withLastRun(
   given: GivenOptions,
@@ -217,8 +217,11 @@ async function withLastRun(
   session: Session,
 ): Promise<GivenOptions> {
   const { args, resumed } = owner
+  const { rememberBuild, rememberedBuild } = await import('../subjects/building/build-of-run.ts')
+  if (given.start !== undefined && given.build !== undefined && !resumed)
+    await rememberBuild('.', given.start, given.build)
   if (given.start !== undefined || given.measure === false || resumed) return given
-  const { buildOfTrackedProgram, describeCommands, lastRunFor } = await import('./own-project.ts')
+  const { describeCommands, lastRunFor } = await import('./own-project.ts')
   const { resultsDir } = foldersOf(valuesFor(given).out)
   const mustMeasure = given.measure || given.aa || given.cost
   const hasFlags = mustMeasure || Object.keys(given).some(affectsMeasurement)
@@ -229,9 +232,11 @@ async function withLastRun(
   const cluster = Object.fromEntries(
     Object.entries(hasOtherCluster ? {} : last.options).filter(([name]) => !(name in given)),
   )
-  const build = given.build ?? (await buildOfTrackedProgram(start))
+  if (given.build !== undefined) await rememberBuild(last.folder, start, given.build)
+  const build = given.build ?? (await rememberedBuild(last.folder, start))
   const flags = flagWords(compareOptions, cluster)
-  for (const line of await describeCommands({ start, build }, flags)) session.note(line)
+  for (const line of await describeCommands({ start, build }, flags, last.folder))
+    session.note(line)
   const supplied = { ...cluster, start, ...(build !== undefined && { build }) }
   owner.pin(supplied)
   return { ...given, ...readOptions(compareOptions, supplied) }

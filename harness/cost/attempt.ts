@@ -14,12 +14,14 @@ import { UserError } from '../machine/errors.ts'
 import { temporaryFolder } from '../machine/files/temporary-folder.ts'
 import { readTreeRssBytes } from '../machine/process-sampler.ts'
 import { pathWithoutShims } from '../machine/shims.ts'
+import { viewAround } from '../machine/views/view.ts'
 import type { UntimedTurn } from '../measurements/experiment/untimed.ts'
 import { peersPlan } from '../peers/peers-plan.ts'
 import { valgrindProfiler } from '../profiles/memory/native-heap.ts'
 import { goSymbols } from '../profiles/symbols/go-table.ts'
 import type { Features } from '../subjects/adapter.ts'
 import type { MemberProgram } from '../subjects/implementation.ts'
+import { sampleCommand } from '../subjects/sample-command.ts'
 import { countAgent, soakAgent } from './agent/count-agent.ts'
 import { Callgrind } from './callgrind.ts'
 import { CopyPhases, INITIAL_COPIES } from './copy-phases.ts'
@@ -118,7 +120,7 @@ export async function attemptCostRun(spec: CostRunSpec): Promise<CostAttempt> {
 async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
   const { program, executed = [], protocol, peerWork, seed, tracesDir } = spec
   await using scratch = await temporaryFolder()
-  const callgrind = spec.isCounted ? new Callgrind(scratch.path, symbolsOf(program)) : undefined
+  const callgrind = spec.isCounted ? new Callgrind(scratch.path, symbolsOf(spec)) : undefined
   const instrumentation = `--instr-atstart=${spec.countsStartUp ? 'yes' : 'no'}`
   const isWeighed = Boolean(spec.soak && spec.profiled) && !hasMemoryProfiles(program, protocol)
   const stopped = new AbortController()
@@ -196,8 +198,9 @@ async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
   return { ...worked, ...traits, conduct, offers, measured: metered.measured, valgrindSaid }
 }
 
-function symbolsOf(program: MemberProgram): Symbols {
-  const symbols = symbolsByProgram.get(program) ?? goSymbols()
+function symbolsOf({ program, protocol }: CostRunSpec): Symbols {
+  const symbols =
+    symbolsByProgram.get(program) ?? goSymbols(viewAround(sampleCommand(program, protocol).cwd))
   symbolsByProgram.set(program, symbols)
   return symbols
 }

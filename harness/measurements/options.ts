@@ -62,7 +62,7 @@ export const methodOptions = {
   ...conditionOptions,
   build: command("Command that builds a commit of your project: 'cargo build --release'.", {
     description:
-      'It runs in a checkout of each commit, in the folder that corresponds to the current one. The default is the `build` of the adapter.',
+      'It runs in each commit’s view of the current folder. The default is the `build` of the adapter, or is derived from --start. compare remembers it.',
     group: 'project',
   }),
   start: commands(

@@ -118,7 +118,7 @@ async function parseFile(
         // A binary that was rebuilt since the recording has other functions at these addresses.
         const findBinary = (object: string) =>
           existsSync(object) && statSync(object).mtimeMs <= file.mtimeMs ? object : undefined
-        return { profiles: await readPerfData([path], { title, locate, findBinary }, []) }
+        return { profiles: await readPerfData([{ path }], { title, locate, findBinary }, []) }
       }
       return refuse(
         'perf.data must be an uncompressed regular file',

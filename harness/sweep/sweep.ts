@@ -317,7 +317,12 @@ async function buildPoints(
     try {
       if (failures.has(side)) throw failures.get(side)
       const revision = await resolveSide(process.cwd(), side)
-      const building = { signal, observer, project: runOptions.project }
+      const building = {
+        signal,
+        observer,
+        project: runOptions.project,
+        isRemote: Boolean(runOptions.hosts),
+      }
       builds.push({ build: await buildSide(process.cwd(), revision, building, request) })
     } catch (error) {
       // A commit that does not build is an error.

@@ -91,7 +91,7 @@ export const GROUPS: readonly Group[] = [
       'The builds lack your change, the workload did not run it, or the two sides did different work.',
     remedy:
       "Check that the adapter's `build` makes the program that its `command` starts, from files that git tracks. If the code did not run, choose a [scenario](scenarios.md) or settings that reach it.",
-    kinds: `shared-file may-share-program identical-programs change-not-built adapters-differ cost-unreached not-compared less-work
+    kinds: `shared-file may-share-program identical-programs change-not-built other-program other-variables adapters-differ cost-unreached not-compared less-work
       cost-unachieved work-undone`,
   },
   {

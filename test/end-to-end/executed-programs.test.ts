@@ -34,6 +34,8 @@ int main(int count, char **args) {
 }`
 const PYTHON_MEMBER = `import sys, mini.core\nprint('${READY}', flush=True)\nsys.stdin.read()\n`
 const [FAST, SLOW] = [{ 'member.c': member('fast') }, { 'member.c': member('slow') }]
+/** Members on other hosts get a plain checkout. */
+const PLAIN = { isRemote: true }
 const COMPILE = 'cc -o member member.c'
 
 function adapter(command: readonly string[], build?: string, environment: Files = {}): Files {
@@ -50,8 +52,9 @@ async function project() {
   const sh = (command: string) => execFileSync('sh', ['-c', command], { cwd: root })
   sh('git init -q')
   const notes: string[] = []
-  const build = async (ref: string) =>
+  const build = async (ref: string, more = {}) =>
     buildSide(root, await resolveRevision(root, ref), {
+      ...more,
       cache: join(folder.path, 'cache'),
       signal: new AbortController().signal,
       observer: { note: (text) => void notes.push(text) },
@@ -69,8 +72,8 @@ async function project() {
       }
       sh(`${before} && git add -A && git -c user.name=a -c user.email=a@b.c commit -qm change`)
     },
-    async relate() {
-      const builds = [await build('HEAD~1'), await build('HEAD')] as const
+    async relate(more = {}) {
+      const builds = [await build('HEAD~1', more), await build('HEAD', more)] as const
       await refuseOverwritten(builds)
       const isAnswered = await areIdentical({ base: builds[0], candidate: builds[1] })
       return { builds, isAnswered, ...relatePrograms(builds[0].executed, builds[1].executed) }
@@ -157,8 +160,11 @@ describe('two commits of a project', { concurrency: 2 }, () => {
     const files = { 'member.c': `${member('fast')}\n${late}`, '.gitignore': '*.conf\nmember' }
     shop.commit({ ...files, 'NOTICE.md': 'a', ...adapter(['./member'], COMPILE) })
     shop.commit({ 'NOTICE.md': 'b', 'local.conf': '', 'unused.conf': '' }, COMPILE)
-    assert.partialDeepStrictEqual(await shop.relate(), { isAnswered: false, programs: 'different' })
-    const { ignored = [] } = await shop.build('working tree')
+    assert.partialDeepStrictEqual(await shop.relate(PLAIN), {
+      isAnswered: false,
+      programs: 'different',
+    })
+    const { ignored = [] } = await shop.build('working tree', PLAIN)
     assert.deepEqual(ignored, ['local.conf'])
     assert.equal(findingsOfIgnored(ignored)[0]?.code, 'ignored-input')
   })
@@ -188,20 +194,20 @@ describe('two commits of a project', { concurrency: 2 }, () => {
     })
   })
 
-  test('are stale if their builds compile the working tree', async () => {
+  test('are stale if plain checkouts compile the working tree', async () => {
     await using shop = await project()
     shop.commit({ ...FAST, ...adapter(['./member'], `cc -o member ${shop.root}/member.c`) })
     shop.commit(SLOW)
-    assert.equal((await shop.relate()).programs, 'stale')
+    assert.equal((await shop.relate(PLAIN)).programs, 'stale')
   })
 
-  test('are uncontrolled if a wrapper runs the binary of the working tree', async () => {
+  test('are uncontrolled if a wrapper in a plain checkout runs the binary of the working tree', async () => {
     await using shop = await project()
     const path = join(shop.root, 'member')
     const files = { '.gitignore': 'member', 'run.sh': `exec ${path} "$@"` }
     shop.commit({ ...FAST, ...files, ...adapter(['sh', 'run.sh']) })
     shop.commit(SLOW, COMPILE)
-    assert.partialDeepStrictEqual(await shop.relate(), { programs: 'uncontrolled', path })
+    assert.partialDeepStrictEqual(await shop.relate(PLAIN), { programs: 'uncontrolled', path })
   })
 
   test('are identical after a comment, and say when only the adapter has changed', async () => {

@@ -1,98 +1,29 @@
 /** Builds that take dependencies and files from elsewhere. Each test runs what was built, to show that it is the commit's program. */
 
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
-import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { after, describe, type TestContext, test } from 'node:test'
 import { settledRecipe } from '../../harness/cluster/recipe/recipe.ts'
 import { run } from '../../harness/library/api.ts'
 import { findProgram } from '../../harness/machine/command.ts'
 import { isCacheEntry } from '../../harness/machine/files/ownership.ts'
-import { buildPair } from '../../harness/measurements/building/build-pair.ts'
-import { buildProject } from '../../harness/measurements/building/build-project.ts'
 import { beginCommand } from '../../harness/measurements/building/command-scope.ts'
-import { resolveRevision } from '../../harness/measurements/building/revision.ts'
-import { buildSide } from '../../harness/measurements/building/side.ts'
 import { projectBuild } from '../../harness/subjects/building/project-build.ts'
 import { EVENT_WAIT_MS } from '../../harness/subjects/observed-command.ts'
-import { openSubject } from '../../harness/subjects/subject.ts'
 import { tuneWorker } from '../runner/worker-tuning.ts'
 import { cli } from '../support/cli.ts'
 import { networkMissing } from '../support/network-missing.ts'
+import { commit, type Files, sh, shInSide, workshop, write } from '../support/project-workshop.ts'
 import { isGone } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
-type Files = Readonly<Record<string, string>>
-
-const START = 'node member.js {address} {seeds}'
 const LISTEN = `const [host, port] = process.argv[2].split(':'); require('dgram').createSocket('udp4').bind(+port, host)`
 
 const skip = await networkMissing()
 // Each build starts git dozens of times.
 const tuning = await tuneWorker()
 after(() => tuning[Symbol.asyncDispose]())
-
-function sh(cwd: string, command: string): string {
-  return execFileSync('sh', ['-c', command], { cwd, encoding: 'utf8' }).trim()
-}
-
-function write(root: string, files: Files): void {
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(root, name)), { recursive: true })
-    writeFileSync(join(root, name), text)
-  }
-}
-
-function commit(root: string, files: Files): void {
-  write(root, files)
-  sh(root, 'git init -q && git add -A && git -c user.name=a -c user.email=a@b.c commit -qm change')
-}
-
-async function workshop(t: TestContext, command?: string, start = START) {
-  const folder = await temporaryFolder()
-  const { path } = folder
-  const variables = { ...process.env }
-  t.after(async () => {
-    for (const name of Object.keys(process.env)) delete process.env[name]
-    Object.assign(process.env, variables)
-    await folder[Symbol.asyncDispose]()
-  })
-  Object.assign(process.env, { XDG_CACHE_HOME: path, CARGO_HOME: join(path, 'cargo') })
-  const root = join(path, 'project')
-  const notes: string[] = []
-  const building = { signal: t.signal, observer: { note: (text: string) => void notes.push(text) } }
-  const commands = { start, build: command }
-  const project = {
-    ...commands,
-    repository: root,
-    subfolder: '',
-    currentBuild: undefined,
-    wantsChecks: false,
-  }
-  return {
-    path,
-    root,
-    notes,
-    build: async (ref?: string, options = {}) =>
-      buildProject(project, await resolveRevision(root, ref), { ...building, ...options }),
-    /** The builds of a new command, which compares a commit with the working tree. */
-    async pair(ref = 'HEAD', options = {}) {
-      beginCommand()
-      notes.length = 0
-      const revisions = {
-        base: await resolveRevision(root, ref),
-        candidate: await resolveRevision(root, undefined),
-      }
-      // With `open`, no member is started.
-      const pairing = { ...building, project: commands, startsAlone: true, open: openSubject }
-      const builds = await buildPair(root, revisions, { ...pairing, ...options }, undefined)
-      return [builds.base, builds.candidate].map(({ source }) => source.tree)
-    },
-    side: async (ref?: string) =>
-      buildSide(root, await resolveRevision(root, ref), { ...building, project: commands }),
-  }
-}
 
 describe('a Cargo project', { skip: findProgram('cargo') === undefined && 'needs cargo' }, () => {
   const manifest = (name: string): string =>
@@ -121,33 +52,12 @@ describe('a Cargo project', { skip: findProgram('cargo') === undefined && 'needs
     return { ...shop, far }
   }
 
-  test('reuses its dependencies at their versions, and never its own code', async (t) => {
-    const { root, far, build } = await crate(t)
-    assert.equal(outcome(await build('HEAD')), 'a1 compiled')
-    commit(far, dependency(2))
-    write(root, word('b'))
-    sh(root, 'touch -t 200001010000 near/src/lib.rs')
-    assert.equal(outcome(await build()), 'b1 reused')
-
-    sh(root, 'rm near/src/lib.rs')
-    await assert.rejects(build(), /does not build/)
-    write(root, word('c'))
-    const stop = new AbortController()
-    const observer = { note: () => stop.abort() }
-    await assert.rejects(build(undefined, { signal: stop.signal, observer }), /interrupted/)
-
-    commit(root, {})
-    write(root, word('a'))
-    const atOnce = await Promise.all([build('HEAD'), build()])
-    assert.deepEqual(atOnce.map(outcome), ['c1 reused', 'a1 reused'])
-    assert.ok(atOnce.every(({ folder }) => isCacheEntry(folder)))
-  })
-
-  test("takes both sides' dependencies from the author's target, which it only reads", async (t) => {
+  test("takes both sides' dependencies from the author's target, which it only reads", {
+    skip,
+  }, async (t) => {
     const { root, far, pair } = await crate(t)
-    // The author's own crates are newer than every checkout, so Cargo would trust them.
     write(root, word('z'))
-    sh(root, 'cargo build --release -q && find target -exec touch -t 209901010000 {} +')
+    sh(root, 'cargo build --release -q')
     write(root, word('b'))
     const contents = (): string =>
       sh(root, 'find . -type f -exec cksum {} +; find target -printf %C@')
@@ -155,171 +65,88 @@ describe('a Cargo project', { skip: findProgram('cargo') === undefined && 'needs
     commit(far, dependency(2))
     assert.deepEqual(outcomes(await pair()), ['a1 reused', 'b1 reused'])
     assert.equal(contents(), before)
-    sh(root, 'cargo update -q')
-    assert.deepEqual(outcomes(await pair()), ['a2 compiled', 'b2 reused'])
-    sh(root, 'rm -r target')
-    assert.deepEqual(outcomes(await pair()), ['a2 reused', 'b2 reused'])
-    process.env['RUSTFLAGS'] = '--cfg flagged'
-    assert.deepEqual(outcomes(await pair()), ['a9 compiled', 'b9 reused'])
+    sh(root, 'rm -r target Cargo.lock')
+    const trees = await pair()
+    assert.deepEqual(outcomes(trees), ['a2 compiled', 'b2 reused'])
+    assert.ok(trees.every((tree) => isCacheEntry(dirname(tree))))
   })
 
-  test("leaves out a crate that the author's Cargo is compiling again", async (t) => {
-    const { root, pair } = await crate(t)
-    sh(
-      root,
-      'cargo build --release -q && cd target/release && : >$(echo .fingerprint/far-*/lib-far)',
-    )
-    sh(root, 'echo torn >$(echo target/release/deps/libfar-*.rlib)')
-    write(root, word('b'))
-    assert.deepEqual(outcomes(await pair()), ['a1 compiled', 'b1 reused'])
-  })
-
-  test('gives both sides the same copy of a dependency that read a changed outside file', async (t) => {
-    const { path, root, far, pair } = await crate(t)
+  test('compiles a dependency again that reads a changed file of the project', async (t) => {
+    const { root, far, pair } = await crate(t)
     commit(far, {
       'src/lib.rs': 'pub fn value() -> &\'static str { env!("VALUE") }',
-      'build.rs': `fn main() { println!("cargo:rustc-env=VALUE={}", std::fs::read_to_string("${path}/value").unwrap()) }`,
+      'build.rs': `fn main() {
+        let file = std::path::Path::new(&std::env::var("OUT_DIR").unwrap()).join("../../../../../value");
+        println!("cargo:rerun-if-changed={}", file.display());
+        println!("cargo:rustc-env=VALUE={}", std::fs::read_to_string(file).unwrap());
+      }`,
     })
-    write(path, { value: '1' })
-    sh(root, 'cargo build --release -q')
-    write(path, { value: '2' })
-    write(root, word('b'))
-    assert.deepEqual(outcomes(await pair()), ['a1 reused', 'b1 reused'])
-    write(root, { 'settings.toml': '' })
-    assert.deepEqual(outcomes(await pair()), ['a2 compiled', 'b2 compiled'])
+    commit(root, { value: '1' })
+    write(root, { value: '2' })
+    assert.deepEqual(outcomes(await pair()), ['a1 compiled', 'a2 compiled'])
   })
-
-  for (const [kind, notice] of [
-    ['names it to Cargo', 'println!("cargo:rerun-if-changed={}", file.display());'],
-    ['does not say so', ''],
-  ]) {
-    test(`compiles a dependency again that reads a changed file of the project, and ${kind}`, async (t) => {
-      const { root, far, build } = await crate(t)
-      // Only the notice can show that a dependency reads a Rust file.
-      const name = notice ? 'value.rs' : 'value.txt'
-      commit(far, {
-        'src/lib.rs': 'pub fn value() -> &\'static str { env!("VALUE") }',
-        'build.rs': `fn main() {
-          let file = std::path::Path::new(&std::env::var("OUT_DIR").unwrap()).join("../../../../../${name}");
-          ${notice}
-          println!("cargo:rustc-env=VALUE={}", std::fs::read_to_string(file).unwrap());
-        }`,
-      })
-      for (const value of ['1', '2']) {
-        write(root, { [name]: value })
-        assert.equal(outcome(await build()), `a${value} compiled`)
-      }
-    })
-  }
 })
 
-test('npm installs once for each manifest, at the same versions, and a build cannot alter its packages', async (t) => {
-  const { path, root, build } = await workshop(t, 'npm install && cat word >>node_modules/far')
-  // Without a lock file, each call of this npm finds a newer version.
-  const npm = `#!/bin/sh
-printf i >>${path}/calls
-test -f package-lock.json || cp ${path}/calls package-lock.json
-mkdir node_modules && cp package-lock.json node_modules/far`
+test("npm installs only if the author's packages may not be those of a side", {
+  skip,
+}, async (t) => {
+  const { path, root, pair } = await workshop(t, '(test -d node_modules || npm ci)')
+  const npm = '#!/bin/sh\nmkdir node_modules; grep -o "[0-9]" package.json >node_modules/far'
   writeFileSync(join(path, 'npm'), npm, { mode: 0o755 })
   process.env['PATH'] = `${path}:${process.env['PATH']}`
-  const installedAfter = async (files: Files): Promise<[string, number]> => {
-    commit(root, files)
-    return [sh((await build('HEAD')).tree, 'cat node_modules/far'), sh(path, 'cat calls').length]
-  }
-  assert.deepEqual(await installedAfter({ 'package.json': '{}', word: 'A' }), ['iA', 1])
-  assert.deepEqual(await installedAfter({ word: 'B' }), ['iB', 1])
-  assert.deepEqual(await installedAfter({ 'package.json': '{"scripts": {"prepare": "tsc"}}' }), [
-    'iB',
-    2,
-  ])
-  assert.deepEqual(await installedAfter({ word: 'C' }), ['iC', 3])
-  assert.deepEqual(await installedAfter({ 'package.json': '{}', 'package-lock.json': 'own' }), [
-    'ownC',
-    4,
-  ])
-})
-
-test('a later side shares the version of an unchanged requirement, and resolves a changed one', async (t) => {
-  const { root, build } = await workshop(t, 'test -f Cargo.lock || cp resolved Cargo.lock')
-  const locked = (name: string): string => `[[package]]\nname = "${name}"\nsource = "registry"\n`
-  const requiring = (pin: string): Files => ({
-    'Cargo.toml': `[dependencies]\nsame = "1"\nloosened = "${pin}"`,
+  const manifest = (far: string, more = {}): Files => ({
+    'package.json': JSON.stringify({ dependencies: { far }, ...more }),
   })
-  commit(root, { ...requiring('=1.0.0'), resolved: locked('loosened') + locked('same') })
-  commit(root, { ...requiring('1'), resolved: '' })
-  await build('HEAD~1')
-  assert.equal(sh((await build('HEAD')).tree, 'cat Cargo.lock'), locked('same').trim())
+  commit(root, { ...manifest('1'), '.gitignore': 'node_modules', 'node_modules/far': 'own' })
+  const installedAfter = async (files: Files): Promise<string[]> => {
+    write(root, files)
+    return await Promise.all((await pair()).map((tree) => shInSide(tree, 'cat node_modules/far')))
+  }
+  assert.deepEqual(await installedAfter({ code: 'edited' }), ['own', 'own'])
+  assert.deepEqual(await installedAfter(manifest('2')), ['1', '2'])
+  commit(root, manifest('2', { scripts: { prepare: 'tsc' } }))
+  assert.deepEqual(await installedAfter({ code: 'again' }), ['2', '2'])
+  assert.equal(sh(root, 'cat node_modules/far'), 'own')
 })
 
-test('a base resolves a requirement that its candidate has changed at the same time as the candidate', async (t) => {
+test('the sides share a lock file that they lack, unless they require a package differently', async (t) => {
   // Each build resolves a newer version, as with a registry.
-  const resolve = 'grep -q edited Cargo.lock || cat /proc/sys/kernel/random/uuid >version'
-  const { root, build } = await workshop(t, resolve)
-  const requiring = (pin: string, more = ''): Files => ({
-    'Cargo.toml': `[dependencies]\nedited = "${pin}"\n${more}`,
-  })
-  commit(root, { ...requiring('1.0'), '.gitignore': 'Cargo.lock' })
-  commit(root, { code: 'edited' })
-  commit(root, requiring('1', 'added = "1"'))
-  commit(root, requiring('1'))
-  write(root, { 'Cargo.lock': '[[package]]\nname = "edited"\nsource = "registry"\n' })
-  const versionAgainst = async (ref: string): Promise<string> => {
-    beginCommand()
-    const candidate = await resolveRevision(root, ref)
-    return sh((await build('HEAD', { candidate })).tree, 'cat version 2>/dev/null || echo locked')
+  const resolve = 'test -f Cargo.lock || cat /proc/sys/kernel/random/uuid >Cargo.lock'
+  const { root, pair } = await workshop(t, resolve)
+  const requiring = (more: string): Files => ({ 'Cargo.toml': `[dependencies]\n${more}` })
+  commit(root, { ...requiring('pinned = "=1.0"'), '.gitignore': 'Cargo.lock' })
+  const versionsAfter = async (files: Files): Promise<string[]> => {
+    write(root, files)
+    return [...new Set((await pair()).map((tree) => sh(tree, 'cat Cargo.lock')))]
   }
-  assert.equal(await versionAgainst('HEAD~1'), 'locked')
-  const versions = [await versionAgainst('HEAD~2'), await versionAgainst('HEAD~3')]
-  assert.equal(new Set([...versions, 'locked']).size, 3)
-})
-
-test('the build command that doctor writes also installs only once', async (t) => {
-  const { path, root, build } = await workshop(t, '(test -d node_modules || npm ci)')
-  const npm = `#!/bin/sh\nprintf i >>${path}/calls; mkdir node_modules; touch node_modules/far`
-  writeFileSync(join(path, 'npm'), npm, { mode: 0o755 })
-  process.env['PATH'] = `${path}:${process.env['PATH']}`
-  for (const word of ['A', 'B']) {
-    commit(root, { 'package.json': '{}', 'package-lock.json': 'guarded', word })
-    assert.equal(sh((await build('HEAD')).tree, 'ls node_modules'), 'far')
-  }
-  assert.equal(sh(path, 'cat calls'), 'i')
+  assert.equal((await versionsAfter({ code: 'edited' })).length, 1)
+  const added = requiring('pinned = "=1.0"\nadded = "1"')
+  assert.deepEqual(await versionsAfter({ ...added, 'Cargo.lock': 'own' }), ['own'])
+  assert.equal(new Set(['own', ...(await versionsAfter(requiring('pinned = "1"')))]).size, 3)
 })
 
 describe('the two builds of a comparison', () => {
-  const outputs = (trees: string[]): string[] => trees.map((tree) => sh(tree, 'cat out'))
   async function edited(t: TestContext, script: string) {
     const shop = await workshop(t, 'exec sh make.sh')
     process.env['PLACE'] = join(shop.path, 'place')
     commit(shop.root, { 'make.sh': script, word: 'old' })
     write(shop.root, { word: 'new' })
-    const count = () => shop.notes.filter((note) => note.startsWith('Building')).length
-    return { ...shop, count }
+    return shop
   }
-  /** Goes on once two builds have come this far. */
-  const MEET =
-    'echo >>$PLACE.log; until test $(grep -c "" $(printenv PLACE).log) -ge 2; do sleep 0.02; done'
 
-  test('run at the same time, once in each command', async (t) => {
-    const { path, root, pair, side, count } = await edited(t, `${MEET}; cat word $PLACE >out`)
+  test('run in turn, once in each command', async (t) => {
+    const script = 'mkdir $PLACE.lock && cat word $PLACE >out && rmdir $PLACE.lock'
+    const { path, root, pair, side, notes } = await edited(t, script)
     write(path, { place: '1' })
     const [first] = await pair()
     assert.equal((await side('HEAD')).source?.tree, first)
-    assert.equal(count(), 2)
+    assert.equal(notes.filter((note) => note.startsWith('Building')).length, 2)
     write(path, { place: '2' })
-    assert.deepEqual(outputs(await pair()), ['old2', 'new2'])
+    assert.deepEqual(
+      (await pair()).map((tree) => sh(tree, 'cat out')),
+      ['old2', 'new2'],
+    )
     assert.equal(existsSync(join(root, 'out')), false)
-  })
-
-  test('are repeated in turn if they pass their output through one place, and then start in turn', async (t) => {
-    const { pair, count } = await edited(t, `cp word $PLACE; ${MEET}; cp $PLACE out`)
-    assert.deepEqual([outputs(await pair()), count()], [['old', 'new'], 4])
-    assert.deepEqual([outputs(await pair()), count()], [['old', 'new'], 2])
-  })
-
-  test('are repeated in turn if one fails only beside the other', async (t) => {
-    const script = `mkdir $PLACE && own=1; ${MEET}; test $own && rmdir $PLACE && cp word out`
-    const { pair } = await edited(t, script)
-    assert.deepEqual(outputs(await pair()), ['old', 'new'])
   })
 
   for (const [word, name] of [
@@ -332,16 +159,13 @@ describe('the two builds of a comparison', () => {
     })
   }
 
-  test('both end at an interruption', async (t) => {
-    const { path, pair } = await edited(t, `${MEET}; echo $$ >>$PLACE; exec sleep 600`)
+  test('end at an interruption', async (t) => {
+    const { path, pair } = await edited(t, 'echo $$ >$PLACE; exec sleep 600')
     const stop = new AbortController()
-    const pids = () => sh(path, 'cat place 2>/dev/null || true').split('\n').filter(Boolean)
-    using _watch = setInterval(() => pids().length === 2 && stop.abort(), 50)
+    const pid = (): number => Number(sh(path, 'cat place 2>/dev/null || true'))
+    using _watch = setInterval(() => pid() > 0 && stop.abort(), 50)
     await assert.rejects(pair('HEAD', { signal: stop.signal }), /interrupted while building/)
-    assert.deepEqual(
-      pids().map((pid) => isGone(Number(pid))),
-      [true, true],
-    )
+    assert.equal(isGone(pid()), true)
   })
 })
 

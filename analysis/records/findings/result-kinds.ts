@@ -44,6 +44,8 @@ export const RESULT_KINDS = {
   'change-not-built': ofSwimbench('A changed default or build setting, or a file that git ignores, did not reach the measured program', DENIES, {
     storedAs: ['default-changed', 'ignored-input'],
   }),
+  'other-program': ofSwimbench('A derived build gave another program than the author’s, or the changed code names a variable that differs from the last run’s', DENIES, { exitCodes: { gated: error } }),
+  'other-variables': ofUser('An environment variable differs from that of the last run'),
   'adapters-differ': ofUser('The sides were started or read by different adapters'),
 
   // Cost

@@ -51,7 +51,13 @@ export function nextStep(record: RunRecord): Block | undefined {
     return textOf('to see the CPU use by function, use flamegraph in place of run')
   if (typical?.traced?.sources === undefined) return undefined
   const hasLead = !hasLittleToGain(typical) && shownLeads(typical, typical.traced).length > 0
-  const text = `${hasLead ? 'Next, edit the code and run' : 'To check an edit, run'}: swimbench compare`
+  const step = hasLead ? 'Next, edit the code and run' : 'To check an edit, run'
+  const texts = {
+    commit: 'To check an edit with swimbench compare, first commit this folder to git.',
+    build: `${step}: swimbench compare --build 'YOUR BUILD COMMAND'`,
+    start: `${step}: swimbench compare --start 'THE COMMAND OF THIS RUN'`,
+  }
+  const text = record.compareNeeds ? texts[record.compareNeeds] : `${step}: swimbench compare`
   return { kind: 'text', text, isUnbroken: true }
 }
 

@@ -2,9 +2,10 @@
  * Looks in a running member's code for signs that it can print events. They only make us wait longer for the first one,
  * so a false sign costs time and changes no result.
  */
-import { readFile, realpath, stat } from 'node:fs/promises'
+import { readFile, readlink, stat } from 'node:fs/promises'
 import { readCommandLine } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
+import { inLayer, onDisk, viewOf } from '../../machine/views/view.ts'
 import { pathsAmong, withReferencedFiles } from '../../subjects/fingerprint.ts'
 
 /** A larger file is data, or a runtime such as Node.js. */
@@ -45,12 +46,15 @@ async function anyMentionsEvents(paths: readonly string[]): Promise<boolean> {
 }
 
 async function filesOf(pid: number, words: readonly string[]): Promise<string[]> {
-  const cwd = await realpath(`/proc/${pid}/cwd`).catch(() => '.')
+  const cwd = inLayer(viewOf(pid), await readlink(`/proc/${pid}/cwd`).catch(() => '.'))
   const pythonModules = words
     .filter((_, at) => words[at - 1] === '-m')
     .map((name) => name.replaceAll('.', '/'))
     .flatMap((path) => [`${path}.py`, `${path}/__main__.py`])
-  const named = pathsAmong([...words, ...pythonModules, `/proc/${pid}/exe`], cwd)
+  const named = pathsAmong(
+    [...words.map((word) => onDisk(word, viewOf(pid))), ...pythonModules, `/proc/${pid}/exe`],
+    cwd,
+  )
   return await withReferencedFiles(named, cwd)
 }
 

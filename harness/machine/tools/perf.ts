@@ -5,6 +5,7 @@
 
 import { readdirSync, readlinkSync } from 'node:fs'
 import { cpus } from 'node:os'
+import { resolve } from 'node:path'
 import { type RunningCommand, startCommand } from '../command.ts'
 import type { Machine } from '../doctor/doctor-check.ts'
 import { isPerfRefused } from '../doctor/perf-access.ts'
@@ -198,18 +199,19 @@ function timeArguments(times: readonly TimeRange[]): string[] {
 /**
  * Starts `perf script`, which prints what `perf record` wrote. `fieldArgs` are the arguments that select its fields.
  * With `times`, it may skip the samples outside them, which saves unwinding their stacks. With `symbolFolder`, it looks
- * for each recorded file below that folder.
+ * for each recorded file below that folder. With `layer`, it runs in that view, and so finds the view's files.
  */
 export function startPerfScript(
   capturePath: string,
   fieldArgs: readonly string[] = STACKS,
   times: readonly TimeRange[] = [],
   symbolFolder?: string,
+  layer?: string,
 ): Promise<RunningCommand> {
   const args = [
     'script',
     // `--force`, because V8's map of compiled functions belongs to the profiled process's user, who may be different.
-    ...['--force', '--input', capturePath],
+    ...['--force', '--input', resolve(capturePath)],
     ...fieldArgs,
     ...timeArguments(times),
     ...(symbolFolder ? ['--symfs', symbolFolder, '--kallsyms', '/proc/kallsyms'] : []),
@@ -220,6 +222,7 @@ export function startPerfScript(
     install: INSTALL_PERF,
     environment: OFFLINE,
     runsAs: 'root',
+    ...(layer !== undefined && { cwd: layer }),
   })
 }
 

@@ -19,11 +19,15 @@ const GIT_CRYPT_KEYS = 'git-crypt/keys'
 /** The name of one of git's settings, and the file that has it. */
 type Setting = { readonly scope: string; readonly file: string; readonly key: string }
 
-/** Creates `gitDir` with its HEAD at `commit`, or on a branch without commits. Returns the git directory of `source`. */
+/**
+ * Creates `gitDir` with its HEAD at `commit`, or on a branch without commits. Returns the git directory of `source`. `reach` gives
+ * the paths by which the files of `source` are named, because a view covers them.
+ */
 export async function borrowRepository(
   source: GitLocation,
   gitDir: string,
   commit: string | undefined,
+  reach: (path: string) => string = (path) => path,
 ): Promise<string> {
   const [layout, refs, settings] = await Promise.all([
     git(source, ['rev-parse', '--absolute-git-dir', '--git-common-dir', '--show-object-format']),
@@ -32,20 +36,20 @@ export async function borrowRepository(
   ])
   const [sourceDir = '', commonPath = '', objectFormat = ''] = layout.split('\n')
   const commonDir = resolve(folderOf(source), commonPath)
-  const included = [join(commonDir, 'config'), join(sourceDir, 'config.worktree')]
+  const included = [join(commonDir, 'config'), join(sourceDir, 'config.worktree')].map(reach)
   const ownSettings = configuration(objectFormat) + disabledHooks(settings)
   const files = {
     HEAD: `${commit ?? 'ref: refs/heads/swimbench'}\n`,
     config: inclusion(included) + ownSettings,
     'packed-refs': refs === '' ? '' : `${refs}\n`,
     // Git LFS also looks for its files beside this folder.
-    'objects/info/alternates': `${join(commonDir, 'objects')}\n`,
+    'objects/info/alternates': `${reach(join(commonDir, 'objects'))}\n`,
   }
   for (const folder of ['objects/info', 'refs']) await makeFolder(join(gitDir, folder))
   for (const [name, text] of Object.entries(files)) await writeNew(join(gitDir, name), text)
   const copied = COPIED_FILES.filter((name) => existsSync(join(commonDir, name)))
   await copyFiles(commonDir, gitDir, copied)
-  await linkGitCryptKeys([sourceDir, commonDir], gitDir)
+  await linkGitCryptKeys([sourceDir, commonDir].map(reach), gitDir)
   await includeConditionalFiles(gitDir, settings, included, ownSettings)
   return sourceDir
 }

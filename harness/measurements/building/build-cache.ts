@@ -58,15 +58,6 @@ export function writeMark(folder: string, content: BuildMark): Promise<void> {
   return writeStored(folder, MARK_FILE, content)
 }
 
-/** Whether the builds of this name have collided before. */
-export function hasCollided(cache: string, name: string): boolean {
-  return existsSync(join(cache, LOCKS, `in-turn-${digestOf(name)}`))
-}
-
-export function rememberCollision(cache: string, name: string): Promise<void> {
-  return writeWhole(join(cache, LOCKS), `in-turn-${digestOf(name)}`, '')
-}
-
 /** All complete builds, most recently used first. */
 export async function listBuilds(cache: string): Promise<(BuildFolders & { mark: BuildMark })[]> {
   const names = await readdir(cache).catch(() => [])

@@ -19,23 +19,24 @@ import {
   lockCache,
   writeMark,
 } from './build-cache.ts'
-import { checkOut, describeMissing } from './check-out.ts'
-import { backdateOutputs } from './earlier-outputs.ts'
+import { type Borrowing, checkOut, describeMissing } from './check-out.ts'
 import { failureLines } from './failure-lines.ts'
+import { orderFileTimes } from './file-times.ts'
 import { describeRevision, type Revision } from './revision.ts'
 
 export type BuildOptions = {
   readonly signal: AbortSignal
   readonly observer: Pick<ExperimentObserver, 'note' | 'busy'>
   readonly cache?: string
-  /** The caller is already inside `whileLocked`. */
-  readonly isLocked?: boolean
 }
 
 export type Recipe = {
   readonly folders: BuildFolders
   /** Whose Node builds it. That must be the one that its members run on, because of native packages. */
   readonly node: 'harness' | 'user'
+  /** The files that differ from this commit are written last. Default: HEAD, for a working tree. */
+  readonly other?: Revision | undefined
+  readonly borrowing?: Borrowing
   /** Returns a digest of the packages that npm installed, if any. */
   make(steps: BuildSteps): Promise<string>
 }
@@ -54,13 +55,13 @@ export function interruptedBuild(cause: unknown): UserError {
 /** Other processes wait with the builds of `key`. That is a repository, whose builds may write to a common place, or a commit. */
 export async function whileLocked<T>(
   key: string,
-  { signal, observer, cache = cacheFolder(), isLocked }: BuildOptions,
+  { signal, observer, cache = cacheFolder() }: BuildOptions,
   build: () => Promise<T>,
 ): Promise<T> {
   const onWaiting = () =>
     observer.note('Another swimbench is building this project; waiting for it.')
   try {
-    await using _lock = isLocked ? undefined : await lockCache(cache, signal, onWaiting, key)
+    await using _lock = await lockCache(cache, signal, onWaiting, key)
     return await build()
   } catch (error) {
     throw signal.aborted ? interruptedBuild(error) : error
@@ -79,8 +80,8 @@ export async function buildCheckout(
   const bytesMax = cacheBytesMax()
   observer.note(`Building ${name}${revision.commit?.dirty ? '.' : `: ${revision.subject}`}`)
   const checkedOutAtMs = Date.now() - FILE_CLOCK_LAG_MS
-  const missing = await checkOut(repository, revision.checkout, tree)
-  await backdateOutputs(revision, tree, checkedOutAtMs)
+  const missing = await checkOut(repository, revision.checkout, tree, recipe.borrowing)
+  await orderFileTimes(repository, [revision, recipe.other], tree, checkedOutAtMs)
   const missingNotes = missing.map((part) => describeMissing(part, name))
   for (const text of missingNotes) observer.note(text)
   const beganAtMs = Date.now()
@@ -130,6 +131,13 @@ export function buildFailure(summary: string, output: string, { folder }: BuildF
   })
 }
 
+/** `doing` is the status while the program runs, and `failure` starts the error message. */
+type Step = {
+  readonly doing: string
+  readonly failure?: string
+  readonly variables?: Readonly<Record<string, string>> | undefined
+}
+
 export class BuildSteps {
   /** The end of the output of all steps. */
   log = ''
@@ -144,9 +152,8 @@ export class BuildSteps {
     this.#options = options
   }
 
-  /** `doing` is the status while the program runs, and `failure` starts the error message. */
   async run(
-    { doing, failure = `${this.name} does not build` }: { doing: string; failure?: string },
+    { doing, failure = `${this.name} does not build`, variables }: Step,
     file: string,
     args: readonly string[],
     cwd = this.#recipe.folders.tree,
@@ -155,17 +162,19 @@ export class BuildSteps {
     signal.throwIfAborted()
     this.#write(`$ ${file} ${args.join(' ')}\n`)
     using _status = showStatus(doing, observer)
-    const { exit, output } = await withRootIfNeeded('build', () => this.#attempt(file, args, cwd))
+    const { exit, output } = await withRootIfNeeded('build', () =>
+      this.#attempt(file, args, cwd, variables),
+    )
     if (exit.code === 0) return
     const exitText = exit.signal === undefined ? `exit code ${exit.code}` : exit.signal
     throw buildFailure(`${failure} (${exitText})`, output, this.#recipe.folders)
   }
 
-  async #attempt(file: string, args: readonly string[], cwd: string) {
+  async #attempt(file: string, args: readonly string[], cwd: string, variables: Step['variables']) {
     const { signal } = this.#options
     await using step = await startCommand(file, args, {
       cwd,
-      environment: { PATH: searchPath(this.#recipe) },
+      environment: { ...variables, PATH: searchPath(this.#recipe) },
       runsAs: 'build',
       ...(file === 'npm' && { install: 'Building commits requires npm, which comes with Node.' }),
     })
@@ -188,24 +197,15 @@ export class BuildSteps {
   }
 }
 
-const runningSteps = new Set<{ readonly doing: string } & Pick<BuildOptions, 'observer'>>()
-
-/** The steps that run at the same time share one status line. */
 function showStatus(doing: string, observer: BuildOptions['observer']): Disposable {
-  const step = { doing, observer, beganAtMs: performance.now() }
-  const running = () => [...runningSteps].filter((one) => one.observer === observer)
-  runningSteps.add(step)
+  const beganAtMs = performance.now()
   const ticking = setInterval(() => {
-    const steps = running()
-    if (steps[0] !== step) return
-    const seconds = Math.floor((performance.now() - step.beganAtMs) / 1000)
-    observer.busy?.(`Still ${steps.map((one) => one.doing).join(' and ')} (${seconds} s)`)
+    observer.busy?.(`Still ${doing} (${Math.floor((performance.now() - beganAtMs) / 1000)} s)`)
   }, TICK_MS)
   return {
     [Symbol.dispose]() {
       clearInterval(ticking)
-      runningSteps.delete(step)
-      if (running().length === 0) observer.busy?.(undefined)
+      observer.busy?.(undefined)
     },
   }
 }

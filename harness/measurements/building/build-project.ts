@@ -1,24 +1,25 @@
 /**
- * Builds a commit of a user's project in a new checkout. Its build may read anything on the machine, so no later command reuses it.
- * Only dependencies are shared, and the later sides of a command get those of the first.
+ * Builds a commit of a user's project in a view of their folder, or else in a plain checkout. Its build may read anything on the
+ * machine, so no later command reuses it. In a view, the build tool decides which of the author's outputs it reuses.
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync, lstatSync } from 'node:fs'
 import { realpath } from 'node:fs/promises'
-import { basename, dirname, join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { dirname, join } from 'node:path'
 import { shortList } from '../../../analysis/metrics/commit-settings.ts'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
-import { runCommand } from '../../machine/command.ts'
 import { removeUnlessUsed, useEntry } from '../../machine/files/cache-use.ts'
-import { readText } from '../../machine/files/read.ts'
-import { writeWhole } from '../../machine/files/write.ts'
+import { isRegular, readText } from '../../machine/files/read.ts'
+import { removeFolder } from '../../machine/files/write.ts'
 import { namesIn } from '../../machine/process-info.ts'
+import { foldersAbove } from '../../machine/tool-folders.ts'
 import { variablesOf } from '../../machine/variables.ts'
+import { bypassTo, NoViewError, writeInView } from '../../machine/views/open-view.ts'
+import { viewAround } from '../../machine/views/view.ts'
 import { asksForChecks, buildScript } from '../../subjects/checked-build.ts'
 import { digestOf, type Fingerprint } from '../../subjects/fingerprint.ts'
-import { implementationNamed } from '../../subjects/registry.ts'
-import { cacheFolder, foldersOfBuild, listBuilds } from './build-cache.ts'
+import { implementationNamed, isBuiltInName } from '../../subjects/registry.ts'
+import { cacheFolder, foldersOfBuild } from './build-cache.ts'
 import {
   type BuildOptions,
   type BuildSteps,
@@ -27,16 +28,15 @@ import {
   UnmeasurableError,
   whileLocked,
 } from './build-checkout.ts'
-import { hasAllDependencies } from './cargo-dependencies.ts'
-import { type CargoCheckout, cargoLayout, offerCrates, takeCrates } from './cargo-donors.ts'
-import { type Colliding, installsOutside } from './collisions.ts'
 import { mapPerCommand } from './command-scope.ts'
-import { listCommit } from './commit-files.ts'
+import { type Listing, listCommit } from './commit-files.ts'
 import { watchReads } from './file-reads.ts'
-import { chooseLocks, type Locks, type Texts } from './lock-files.ts'
+import { filesAddedSince } from './hidden-files.ts'
+import { chooseLocks, type Locks } from './lock-files.ts'
 import { findMemberFiles } from './member-files.ts'
-import { installPackages } from './npm-packages.ts'
 import { describeRevision, type Revision, WORKING_TREE } from './revision.ts'
+import { openSideView, variablesInView } from './side-view.ts'
+import { viewObstacle } from './view-obstacle.ts'
 
 export type Project = {
   readonly repository: string
@@ -45,34 +45,51 @@ export type Project = {
   /** `--build`. Without it, a commit is built as its own adapter says, or else with `currentBuild`, that of today's adapter. */
   readonly build: string | undefined
   readonly currentBuild: string | undefined
+  /** `currentBuild` is not the author's word, but follows from `start`. */
+  readonly isDerived?: boolean
   readonly wantsChecks: boolean
 }
 
-export type BuiltProject = BuiltCheckout &
-  Colliding & {
-    /** The files that the commit lacks, and got from the working tree. */
-    readonly supplied: Fingerprint
-    /** The build read none of the commit's source code, so its output comes from elsewhere. */
-    readonly readsNoSource: boolean
-  }
-
-export type ProjectOptions = BuildOptions & {
-  /** For a base: the commit that it will be compared with. */
-  readonly candidate?: Revision | undefined
-  /** Called once another side can be built beside this one, without resolving or compiling its dependencies again. */
-  readonly onShareable?: (() => void) | undefined
+export type BuiltProject = BuiltCheckout & {
+  /** The files that the commit lacks, and got from the working tree. */
+  readonly supplied: Fingerprint
+  /** The build read none of the commit's source code, so its output comes from elsewhere. */
+  readonly readsNoSource: boolean
 }
 
-/** What a build is run with. `variables` is a digest of the environment. */
-type Site = Project &
-  ProjectOptions &
-  CargoCheckout & { readonly variables: string; readonly locks: Locks }
+export type ProjectOptions = BuildOptions & {
+  /** The commit that this one will be compared with. */
+  readonly other?: Revision | undefined
+  /** The members run on other hosts, which have no view. */
+  readonly isRemote?: boolean | undefined
+}
 
-/** These tools keep dependencies in caches of their own, which two builds at once would both fill. */
-const WITH_OWN_CACHE = /(?:^|\/)(?:go\.mod|pom\.xml|build\.gradle(?:\.kts)?)$/
-const POLL_MS = 100
+/** What the sides of a project have in common, so that they differ only by their commits. */
+type Family = {
+  /** Why they get no view. */
+  obstacle?: string | undefined
+  fetchesAllSubmodules?: boolean
+  first?: { readonly tree: string; readonly commit: Listing }
+  /** Files of the author's that a build must not take for its own output. */
+  readonly hidden: Set<string>
+}
+
+type Site = Project &
+  ProjectOptions & {
+    readonly revision: Revision
+    readonly commit: Listing
+    readonly cache: string
+    readonly prefix: string
+    readonly locks: Locks
+  }
+
+const ATTEMPTS_MAX = 4
+/** A compiler's error at a line of source, as C, Go, Java, Rust and TypeScript print it. */
+const SOURCE_ERROR =
+  /\.(?:(?:[ch]|cc|[ch]pp):\d+:\d+: error|(?:go|rs):\d+:\d+|java:\[?\d+|ts\(\d+,)/
 
 const builds = mapPerCommand<Promise<BuiltProject>>()
+const families = mapPerCommand<Family>()
 
 /** A command builds each commit once, also if that fails. Throws `UnmeasurableError` if the commit cannot be built. */
 export function buildProject(
@@ -80,7 +97,7 @@ export function buildProject(
   revision: Revision,
   building: ProjectOptions,
 ): Promise<BuiltProject> {
-  const key = keyOf(project, revision)
+  const key = keyOf(project, revision.checkout)
   const built =
     builds.get(key) ??
     whileLocked(project.repository, building, () => buildAnew(project, revision, building))
@@ -89,16 +106,17 @@ export function buildProject(
   return built
 }
 
-export function isBuilt(project: Project, revision: Revision): boolean {
-  return builds.has(keyOf(project, revision))
+/** Makes the next request build the commit again. From now on, all sides lack the author's `outputs`. */
+export function forgetBuild(
+  project: Project,
+  revision: Revision,
+  outputs: readonly string[],
+): void {
+  builds.delete(keyOf(project, revision.checkout))
+  for (const path of outputs) families.get(keyOf(project))?.hidden.add(path)
 }
 
-/** Makes the next request build the commit again. */
-export function forgetBuild(project: Project, revision: Revision): void {
-  builds.delete(keyOf(project, revision))
-}
-
-function keyOf(project: Project, { checkout }: Revision): string {
+function keyOf(project: Project, checkout?: string): string {
   return digestOf([{ ...project, wantsChecks: isChecked(project) }, checkout])
 }
 
@@ -111,106 +129,164 @@ async function buildAnew(
   revision: Revision,
   building: ProjectOptions,
 ): Promise<BuiltProject> {
-  const { repository, subfolder, start, currentBuild } = project
-  const build = project.build ?? currentBuild
-  const [variables, commit, candidate] = await Promise.all([
+  const { repository, subfolder, start } = project
+  const build = project.build ?? project.currentBuild
+  const [variables, commit, other] = await Promise.all([
     variablesOf(repository, [build]).then(digestOf),
     listCommit(repository, revision.checkout),
-    building.candidate && listCommit(repository, building.candidate.checkout),
-  ])
-  const family = digestOf([project.build ?? [start, currentBuild], subfolder, variables])
-  const [locks, { sources, scripts }] = await Promise.all([
-    chooseLocks(repository, commit, family, candidate),
-    findMemberFiles({ ...project, build }, commit),
+    building.other && listCommit(repository, building.other.checkout),
   ])
   const cache = await realpath(building.cache ?? cacheFolder())
-  const prefix = `${revision.checkout}-${family}${isChecked(project) ? '-checked' : ''}-`
-  const earlier = namesIn(cache).filter((name) => name.startsWith(prefix))
+  const recipe = digestOf([project.build ?? [start, project.currentBuild], subfolder, variables])
+  const prefix = `${revision.checkout}-${recipe}${isChecked(project) ? '-checked' : ''}-`
+  for (const name of namesIn(cache).filter((one) => one.startsWith(prefix)))
+    await removeUnlessUsed(join(cache, name)).catch(() => false)
+  const family: Family = families.get(keyOf(project)) ?? {
+    obstacle: building.isRemote
+      ? 'the members run on other hosts'
+      : viewObstacle({ ...project, cache }, build),
+    hidden: new Set(),
+  }
+  families.set(keyOf(project), family)
+  const others = [other ?? [], family.first?.commit ?? []].flat()
+  const locks = await chooseLocks(repository, commit, others, family.first?.tree)
+  const site = { ...project, ...building, revision, commit, cache, prefix, locks }
+  if (family.first !== undefined) return await buildUndisturbed(site, family)
+  const built = await buildFirst(site, family)
+  family.first = { tree: built.tree, commit }
+  if (family.obstacle !== undefined && !isBuiltInName(start)) {
+    building.observer.note(
+      `Each side is a plain checkout without the files that git ignores, and not a view of your folder, because ${family.obstacle}.`,
+    )
+  }
+  return built
+}
+
+/**
+ * Some builds need a clean folder, a launcher with privileges, or a submodule that the author has not initialized. No message
+ * proves that, so a failure of the first side is followed by such an attempt. If that fails too, the first error stands.
+ */
+async function buildFirst(site: Site, family: Family): Promise<BuiltProject> {
+  try {
+    return await buildUndisturbed(site, family)
+  } catch (error) {
+    if (!(error instanceof UnmeasurableError)) throw error
+    const mayBeView = family.obstacle === undefined && !SOURCE_ERROR.test(error.message)
+    if (!mayBeView && !site.commit.entries.some(({ isSubmodule }) => isSubmodule)) throw error
+    site.observer.note(`${describeRevision(site.revision)} did not build. Trying a fresh clone.`)
+    const obstacle = family.obstacle ?? 'the build failed there'
+    const asClone = { obstacle, fetchesAllSubmodules: true }
+    const built = await buildOnce(site, { ...family, ...asClone }).catch((second: unknown) => {
+      throw second instanceof UnmeasurableError ? error : second
+    })
+    Object.assign(family, asClone)
+    return built
+  }
+}
+
+/** The author may edit and build meanwhile. What they have added is then hidden from another attempt. */
+async function buildUndisturbed(site: Site, family: Family): Promise<BuiltProject> {
+  const { repository, commit, observer, revision } = site
+  for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
+    const { hidden, ...built } = await buildOnce(site, family)
+    if (hidden === undefined) return built
+    const isVisible = (path: string): boolean =>
+      ![path, ...foldersAbove(path)].some((one) => hidden.has(one))
+    const added = await filesAddedSince(built.checkedOutAtMs, repository, built.tree, commit.ids)
+    const seen = added.filter(isVisible)
+    if (seen.length === 0) return built
+    observer.note(`${shortList(seen)} changed in your folder during the build, so it is repeated.`)
+    for (const path of seen) family.hidden.add(path)
+    await removeFolder(built.folder)
+  }
+  throw new UnmeasurableError(`your folder kept changing while ${revision.name} was built`, {
+    suggestion: 'Let your own build finish, and try again.',
+  })
+}
+
+/** `hidden` is set if there is a view. */
+async function buildOnce(
+  site: Site,
+  family: Family,
+): Promise<BuiltProject & { readonly hidden: ReadonlySet<string> | undefined }> {
+  const { repository, subfolder, start, revision, commit, locks } = site
+  const build = site.build ?? site.currentBuild
+  const { sources, scripts } = await findMemberFiles({ ...site, build }, commit)
   // Each build gets a path that none has had. Go's own cache does not see a changed C header, and would restore old output at an old path.
-  const folders = foldersOfBuild(cache, prefix + randomBytes(6).toString('hex'))
+  const folders = foldersOfBuild(site.cache, site.prefix + randomBytes(6).toString('hex'))
   await useEntry(folders.folder)
   const { tree } = folders
-  const supplied = Object.keys({ ...sources, ...scripts, ...locks.ofWorkingTree })
-  const files = { tree, ids: commit.ids, candidateIds: candidate?.ids, supplied }
-  const site = { ...project, ...building, ...files, family, cache, variables, locks }
-  let command: string | undefined
+  const wantsView = family.obstacle === undefined && !isBuiltInName(start)
+  let hidden: ReadonlySet<string> | undefined
   let readsNoSource = false
-  let given: Texts = {}
-  const make = async (steps: BuildSteps) => {
+  const given = { ...sources, ...locks.ofWorkingTree }
+  const make = async (steps: BuildSteps): Promise<string> => {
     const folder = join(tree, subfolder)
     if (!existsSync(folder)) throw new UnmeasurableError(`${steps.name} has no folder ${subfolder}`)
-    for (const [path, text] of Object.entries({ ...locks.textsFor(tree), ...sources }))
+    for (const [path, text] of Object.entries({ ...locks.texts, ...sources }))
       await supply(tree, path, text)
-    command = project.build ?? buildCommandIn(folder, start) ?? currentBuild
-    if (command !== undefined) readsNoSource = await runBuild(command, steps, site)
-    const lacking = Object.entries(scripts).filter(([path]) => !existsSync(join(tree, path)))
-    for (const [path, text] of lacking) await supply(tree, path, text)
-    given = { ...sources, ...Object.fromEntries(lacking), ...locks.ofWorkingTree }
+    try {
+      if (wantsView) hidden = await openSideView({ ...site, ...family, tree }, steps)
+    } catch (error) {
+      if (!(error instanceof NoViewError)) throw error
+      family.obstacle = `none can be mounted here (${error.message})`
+    }
+    const command = site.build ?? buildCommandIn(folder, start) ?? site.currentBuild
+    if (command !== undefined) readsNoSource = await runBuild(command, steps, site, tree)
+    for (const [path, text] of Object.entries(scripts)) {
+      if (isRegular(join(tree, path))) continue
+      await supply(tree, path, text)
+      given[path] = text
+    }
     return ''
   }
-  const built = await buildCheckout(repository, revision, { folders, node: 'user', make }, building)
-  // Until now, the earlier builds of the commit may have been donors.
-  for (const name of earlier) await removeUnlessUsed(join(cache, name)).catch(() => false)
-  await locks.share(tree)
+  const borrowing = {
+    ...(wantsView && { reach: await bypassTo(repository, tree) }),
+    skipsUnused: !family.fetchesAllSubmodules,
+  }
+  const recipe = { folders, node: 'user', other: site.other, borrowing, make } as const
+  const built = await buildCheckout(repository, revision, recipe, site)
 
   const paths = Object.keys(given)
   if (paths.length > 0 && revision.name !== WORKING_TREE) {
-    building.observer.note(
+    site.observer.note(
       `${describeRevision(revision)} lacks ${shortList(paths)}, so it gets ${paths.length === 1 ? 'that file' : 'those files'} from the working tree.`,
     )
   }
   const digests = Object.entries(given).map(([path, text]) => [path, digestOf(text)])
-  const facts = { command, readsNoSource, paths: [...commit.ids.keys()] }
-  return { ...built, ...facts, supplied: Object.fromEntries(digests) }
+  return { ...built, readsNoSource, supplied: Object.fromEntries(digests), hidden }
 }
 
 /** Returns whether the build read none of the checkout's source code. */
-async function runBuild(command: string, steps: BuildSteps, site: Site): Promise<boolean> {
-  const { subfolder, ids, locks, tree } = site
-  const folder = join(tree, subfolder)
-  const cargo = cargoLayout(ids, command)
-  if (cargo) await takeCrates(site, cargo)
-  const hasSuppliedLock = join(subfolder, 'package-lock.json') in locks.textsFor(tree)
-  const mayShare = site.onShareable && !installsOutside(command) && (await hasWarmCache(site))
-  const listReads = await watchReads(dirname(tree))
+async function runBuild(
+  command: string,
+  steps: BuildSteps,
+  site: Site,
+  tree: string,
+): Promise<boolean> {
+  // `npm ci` refuses a lock file that was written for another manifest.
+  const hasOtherLock = join(site.subfolder, 'package-lock.json') in site.locks.texts
+  const adapted = hasOtherLock ? command.replace(/\bnpm ci\b/, 'npm install') : command
+  const listReads = await watchReads(tree, `${tree}.git/HEAD`)
   // This read shows whether the file system records reads.
   await readText(`${tree}.git/HEAD`)
-  const rest = await installPackages(steps, command, { ...site, folder, hasSuppliedLock })
-  if (rest !== '') {
-    const script = buildScript(rest, isChecked(site))
-    const running = steps.run({ doing: `building ${steps.name}` }, 'sh', ['-c', script], folder)
-    const isShareable = () => locks.isResolved(tree) && (!cargo || hasAllDependencies(tree, cargo))
-    if (mayShare && (await holdsBefore(running, isShareable))) {
-      await locks.share(tree)
-      offerCrates(site)
-      site.onShareable?.()
-    }
-    await running
-  }
-  offerCrates(site)
+  const variables = viewAround(tree) && variablesInView(site.commit.ids)
+  const step = { doing: `building ${steps.name}`, variables }
+  await steps.run(
+    step,
+    'sh',
+    ['-c', buildScript(adapted, isChecked(site))],
+    join(tree, site.subfolder),
+  )
   const reads = await listReads()
   return reads.length > 0 && !reads.some((path) => CODE_FILE.test(path))
-}
-
-/** An earlier build of the repository is the evidence. */
-async function hasWarmCache({ repository, ids, cache }: Site): Promise<boolean> {
-  if (![...ids.keys()].some((path) => WITH_OWN_CACHE.test(path))) return true
-  return (await listBuilds(cache)).some(({ mark }) => mark.repository === repository)
-}
-
-/** Waits until the condition holds, or until the work has ended in any way. */
-async function holdsBefore(work: Promise<void>, condition: () => boolean): Promise<boolean> {
-  const ended = Promise.allSettled([work]).then(() => true)
-  while (!condition()) if (await Promise.race([ended, sleep(POLL_MS, false)])) return false
-  return true
 }
 
 async function supply(tree: string, path: string, text: string): Promise<void> {
   // A committed link may lead out of the checkout.
   for (let part = path; part !== '.'; part = dirname(part))
     if (lstatSync(join(tree, part), { throwIfNoEntry: false })?.isSymbolicLink()) return
-  await writeWhole(join(tree, dirname(path)), basename(path), text)
-  if (text.startsWith('#!')) await runCommand('chmod', ['+x', join(tree, path)])
+  await writeInView(join(tree, path), text)
 }
 
 function buildCommandIn(checkout: string, start: string): string | undefined {

@@ -2,7 +2,7 @@
  * Checks a commit out with its submodules. The checkout is a repository of its own, so git commands in a build work and
  * cannot change the user's repository, and deleting the checkout is all the cleanup that is needed.
  */
-import { lstatSync, readFileSync } from 'node:fs'
+import { existsSync, lstatSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { maskOutput } from '../../machine/credentials.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -27,6 +27,13 @@ import { submodulesOf, type UserRepository } from './submodules.ts'
 /** A submodule or Git LFS file that could not be fetched. The build may not need it. */
 export type MissingPart = { readonly path: string; readonly reason: string }
 
+export type Borrowing = {
+  /** Gives the path at which the checkout will find a file of the user's repository. */
+  readonly reach?: (path: string) => string
+  /** A submodule that the user could have initialized, and has not, stays empty. */
+  readonly skipsUnused?: boolean
+}
+
 const LFS_POINTER = 'version https://git-lfs.github.com/spec/'
 const LFS_POINTER_BYTES_MAX = 1024
 
@@ -35,11 +42,12 @@ export async function checkOut(
   repository: string,
   commit: string,
   tree: string,
+  borrowing: Borrowing = {},
 ): Promise<MissingPart[]> {
   const target = { tree: resolve(tree), gitDir: `${resolve(tree)}.git` }
   await makeFolder(target.tree)
   await writeNew(join(target.tree, '.git'), `gitdir: ${target.gitDir}\n`)
-  return await fill(target, repository, commit)
+  return await fill(target, repository, commit, borrowing)
 }
 
 /** `name` describes the commit. */
@@ -51,21 +59,27 @@ async function fill(
   target: GitFolders,
   source: GitLocation,
   commit: string,
+  borrowing: Borrowing,
 ): Promise<MissingPart[]> {
-  const gitDir = await borrowRepository(source, target.gitDir, commit)
+  const gitDir = await borrowRepository(source, target.gitDir, commit, borrowing.reach)
   await copySnapshot(commit, target.gitDir)
-  return await writeCommit(target, { location: source, gitDir }, commit)
+  return await writeCommit(target, { location: source, gitDir }, commit, borrowing)
 }
 
 async function writeCommit(
   target: GitFolders,
   source: UserRepository,
   commit: string,
+  borrowing: Borrowing,
 ): Promise<MissingPart[]> {
   await writeFiles(target, commit)
   const missing = await lfsPointers(target)
-  for (const { path, id, copies } of await submodulesOf(target, commit, source))
-    missing.push(...(await fillSubmodule(target, path, id, copies)))
+  for (const { path, id, copies } of await submodulesOf(target, commit, source)) {
+    // Git leaves an empty folder for it. One that HEAD no longer has can only be fetched.
+    const isUnused = typeof source.location !== 'string' || existsSync(join(source.location, path))
+    if (borrowing.skipsUnused && copies.length === 0 && isUnused) continue
+    missing.push(...(await fillSubmodule(target, path, id, copies, borrowing)))
+  }
   return missing
 }
 
@@ -112,23 +126,26 @@ async function fillSubmodule(
   path: string,
   commit: string,
   copies: readonly GitLocation[],
+  borrowing: Borrowing,
 ): Promise<MissingPart[]> {
   const tree = join(parent.tree, path)
   const inParent = (missing: readonly MissingPart[]): MissingPart[] =>
     missing.map((part) => ({ ...part, path: join(path, part.path) }))
   for (const copy of copies) {
     if (snapshotRepository(commit) || (await hasCommit(copy, commit)))
-      return inParent(await fill({ tree, gitDir: join(tree, '.git') }, copy, commit))
+      return inParent(await fill({ tree, gitDir: join(tree, '.git') }, copy, commit, borrowing))
   }
   const [copy] = copies
   if (copy !== undefined) {
     // Git clones only into an empty folder, so this repository stays outside it.
     const target = { tree, gitDir: join(parent.gitDir, 'fetched', path) }
-    const sourceDir = await borrowRepository(copy, target.gitDir, undefined)
+    const sourceDir = await borrowRepository(copy, target.gitDir, undefined, borrowing.reach)
     if ((await fetchFrom(target, 1, [commit])).ok) {
       await git(target, ['update-ref', '--no-deref', 'HEAD', commit])
       await writeNew(join(tree, '.git'), `gitdir: ${target.gitDir}\n`)
-      return inParent(await writeCommit(target, { location: copy, gitDir: sourceDir }, commit))
+      return inParent(
+        await writeCommit(target, { location: copy, gitDir: sourceDir }, commit, borrowing),
+      )
     }
   }
   const update = ['submodule', '--quiet', 'update', '--init', '--checkout', '--recursive', '--']

@@ -34,7 +34,7 @@ export const TEST =
   /(?:^|\/)(?:tests?|spec|__tests__|docs?)\/|(?:^|\/)test_[^/]*$|[._](?:test|spec)\.\w+$/
 
 /** Prose and its pictures, the settings of git and CI, and tests that only a test runner compiles. */
-export const INERT: readonly RegExp[] = [
+const INERT: readonly RegExp[] = [
   /\.(?:md|markdown|rst|adoc)$/i,
   /(?:^|\/)(?:README|LICEN[CS]E|COPYING|NOTICE|NOTES|TODO|CHANGELOG|AUTHORS|CODEOWNERS)(?:\.txt)?$/,
   /^LICEN[CS]E-[\w-]+(?:\.txt|\.csv)?$/,

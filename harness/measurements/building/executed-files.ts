@@ -1,12 +1,14 @@
 /** Works out where each file that a side runs came from, and keeps one side's build from replacing another's program. */
 
-import { statSync } from 'node:fs'
-import { basename, dirname, join, relative, resolve } from 'node:path'
+import { existsSync, realpathSync, statSync } from 'node:fs'
+import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { CODE_FILE, type Executed, type ExecutedFile } from '../../../analysis/records/executed.ts'
 import { UserError } from '../../machine/errors.ts'
 import { copyFiles } from '../../machine/files/cached-folder.ts'
 import { isCompiledFile, isRegular, isWithin } from '../../machine/files/read.ts'
-import { readText } from '../../machine/process-info.ts'
+import { readText, unlessGone } from '../../machine/process-info.ts'
+import { onDisk, viewAround } from '../../machine/views/view.ts'
+import { isOfVirtualEnvironment } from '../../subjects/building/project-build.ts'
 import { digestOf, executablePath, hashFiles, pathsAmong } from '../../subjects/fingerprint.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { ADAPTER_FILE } from '../../subjects/project-folder.ts'
@@ -21,7 +23,7 @@ import {
   readCommitFiles,
   TEST,
 } from './commit-files.ts'
-import { type Observation, type Observing, observeMember, targetOf } from './observe-member.ts'
+import { filesAmong, type Observation, type Observing, observeMember } from './observe-member.ts'
 import { contentOf } from './program-content.ts'
 
 export type Inspected = Pick<Observation, 'startFailure' | 'neverReady'> & {
@@ -31,8 +33,8 @@ export type Inspected = Pick<Observation, 'startFailure' | 'neverReady'> & {
   readonly files?: CommitFiles
   /** Something that it runs has been replaced since it was built. */
   readonly isOutdated: boolean
-  /** A file that it runs, and that was written outside its checkout during its build. */
-  readonly installed?: string | undefined
+  /** The programs that it starts from the author's folder, although its build has made none. */
+  readonly borrowed: readonly string[]
   /** A member was started, and became ready. */
   readonly isObserved: boolean
   /** Throws if its members no longer run what they ran after its build. */
@@ -51,6 +53,9 @@ type SeenFile = {
 const BUNDLE = /(?:^|\/)(?:dist|build|out|target)\/.*\.(?:[cm]?js|class)$/
 const MANIFEST = /(?:^|\/)(?:Makefile|CMakeLists\.txt|Cargo\.\w+|go\.mod|pom\.xml|.*\.gradle)$/
 export const COMPILED = /\.(?:[ch](?:c|h|pp|xx)?|go|rs|zig|java|kt|scala|cs|swift|ml|hs|nim)$/
+/** Installed packages, and the interpreters of virtual environments. */
+const DEPENDENCY =
+  /(?:^|\/)(?:node_modules|site-packages|lib\/python[\d.]+|gems)\/|\/bin\/python[\d.]*$/
 const SYSTEM_SHELL = /^\/(?:usr\/)?bin\/(?:\w*sh|env)$/
 
 /** `built` is undefined unless the side is a project at a commit. Without `canStart`, only its command line is read. */
@@ -69,9 +74,11 @@ export async function inspectSide(
     program: current(),
     ...(built
       ? await describe(files, isObserved, subject, built)
-      : { executed: { files: files.flatMap((file) => (file.isStarted ? outside(file) : [])) } }),
+      : {
+          executed: { files: files.flatMap((file) => (file.isStarted ? outside(file) : [])) },
+          borrowed: [],
+        }),
     isOutdated: files.some(({ path }) => built && isReplaced(path, built)),
-    installed: files.find(({ path }) => built && isInstalled(path, built))?.path,
     isObserved,
     startFailure,
     neverReady,
@@ -101,13 +108,15 @@ async function filesOf(subject: Subject, built: BuiltProject | undefined, observ
   const started = new Set([...namedFiles(subject), ...(observation?.started ?? [])])
   const files = new Map<string, SeenFile>()
   for (const name of new Set([...started, ...(observation?.loaded ?? [])])) {
-    const [path = ''] = pathsAmong([name], '/').flatMap(targetOf)
+    const [path = ''] = pathsAmong(targetOf(name, built), '/')
     if (path === '' || files.has(path) || SYSTEM_SHELL.test(path)) continue
     // What members write is not part of their program.
     const isOwn = built !== undefined && isWithin(built.tree, path)
     if (statSync(path).mtimeMs > (isOwn ? built.endedAtMs : startedAtMs)) continue
     const isStarted = started.has(name)
-    const isLauncher = isStarted && observation?.started?.flatMap(targetOf).includes(path) === false
+    const isLauncher =
+      isStarted &&
+      observation?.started?.flatMap((one) => targetOf(one, built)).includes(path) === false
     files.set(path, { path, digest: await hashFiles([path]), isStarted, isLauncher })
   }
   return {
@@ -118,9 +127,20 @@ async function filesOf(subject: Subject, built: BuiltProject | undefined, observ
 }
 
 /** The files on a member's command line. */
-export function namedFiles({ program, protocol }: Subject): string[] {
+function namedFiles({ program, protocol }: Subject): string[] {
   const { file, args, cwd = '.' } = sampleCommand(program, protocol)
-  return pathsAmong([executablePath(file), ...args], cwd)
+  return filesAmong([executablePath(file), ...args], cwd, cwd)
+}
+
+/** Where the file is that a member of this build gets at a path. A link may lead from the layer to the folder below it, or back. */
+function targetOf(path: string, built: BuiltProject | undefined): string[] {
+  const view = viewAround(built?.tree)
+  return unlessGone([], () => [onDisk(realpathSync.native(onDisk(path, view)), view)])
+}
+
+/** Whether it is a file of the author's that shows through the view. The build cannot have written it. */
+function isBelowLayer(path: string, { repository, tree }: BuiltProject): boolean {
+  return viewAround(tree) !== undefined && isWithin(repository, path)
 }
 
 function isOfAnotherBuild(path: string, { folder }: BuiltProject): boolean {
@@ -128,7 +148,7 @@ function isOfAnotherBuild(path: string, { folder }: BuiltProject): boolean {
 }
 
 function isReplaced(path: string, built: BuiltProject): boolean {
-  if (isWithin(built.folder, path)) return false
+  if (isWithin(built.folder, path) || isBelowLayer(path, built)) return false
   return isOfAnotherBuild(path, built) || statSync(path).ctimeMs > built.endedAtMs
 }
 
@@ -139,7 +159,9 @@ function isOverwritten(path: string, built: BuiltProject, sinceMs: number): bool
 }
 
 /** Whether the build wrote this file outside its checkout. Installers keep modification times, but not change times. */
-function isInstalled(path: string, { folder, beganAtMs, endedAtMs }: BuiltProject): boolean {
+function isInstalled(path: string, built: BuiltProject): boolean {
+  const { folder, beganAtMs, endedAtMs } = built
+  if (isBelowLayer(path, built)) return false
   const { ctimeMs } = statSync(path)
   return !isWithin(folder, path) && ctimeMs > beganAtMs && ctimeMs <= endedAtMs
 }
@@ -161,16 +183,29 @@ function copiesOf({ folder }: BuiltProject): string {
 /** Only binaries on the command line can be moved. Anything else that a build installs is found by its path. */
 async function copyInstalled(files: SeenFile[], subject: Subject, built: BuiltProject) {
   const installed = files.map(({ path }) => path).filter((path) => isInstalled(path, built))
-  const named = namedFiles(subject).flatMap(targetOf)
+  const named = namedFiles(subject).flatMap((path) => targetOf(path, built))
   for (const path of installed) if (!named.includes(path) || !(await isCompiledFile(path))) return
   await copyFiles('/', copiesOf(built), installed)
 }
 
+/** Also replaces an absolute path into the author's folder, which would be the same file for every side. */
 function withOwnCopies<P extends MemberProgram>(program: P, built: BuiltProject): P {
+  const { repository, tree } = built
+  const inTree = (path: string): string =>
+    isWithin(repository, path) && !isWithin(tree, path)
+      ? join(tree, relative(repository, path))
+      : path
+  // A plain checkout lacks the author's virtual environment, which works from any folder.
+  const environmentsFile = (path: string): string[] =>
+    viewAround(tree) || !isWithin(tree, path) || existsSync(path)
+      ? []
+      : [join(repository, relative(tree, path))].filter(isOfVirtualEnvironment)
   const copyOf = (word: string, cwd = '.'): string | undefined =>
-    targetOf(resolve(cwd, word))
-      .map((path) => join(copiesOf(built), path))
-      .find(isRegular)
+    [
+      ...targetOf(resolve(cwd, word), built).map((path) => join(copiesOf(built), path)),
+      ...(isAbsolute(word) ? [inTree(word)] : []),
+      ...environmentsFile(resolve(cwd, word)),
+    ].find((path) => path !== word && unlessGone(false, () => isRegular(path)))
   return {
     ...program,
     files: program.files?.map((file) => copyOf(file) ?? file),
@@ -178,7 +213,8 @@ function withOwnCopies<P extends MemberProgram>(program: P, built: BuiltProject)
       const command = program.start(member)
       const { file, args, cwd } = command
       const moved = (word: string) => word.replace(/[^=:]+/g, (part) => copyOf(part, cwd) ?? part)
-      return { ...command, file: copyOf(executablePath(file), cwd) ?? file, args: args.map(moved) }
+      const own = { file: copyOf(executablePath(file), cwd) ?? file, args: args.map(moved) }
+      return { ...command, ...own, ...(cwd !== undefined && { cwd: inTree(cwd) }) }
     },
   }
 }
@@ -192,35 +228,25 @@ async function describe(
   isObserved: boolean,
   subject: Subject,
   built: BuiltProject,
-): Promise<Pick<Inspected, 'executed' | 'files'>> {
-  const { tree, repository, checkout, beganAtMs } = built
+): Promise<Pick<Inspected, 'executed' | 'files' | 'borrowed'>> {
+  const { tree, repository, checkout } = built
   const { entries } = await listCommit(repository, checkout)
   const blobs = new Map(entries.map(({ path, id }) => [path, id]))
   const unread = [...blobs.keys()].filter(
     (one) => !seen.some(({ path }) => path === join(tree, one)),
   )
-  const isCompiled = !built.readsNoSource
   const files: ExecutedFile[] = []
+  const borrowed: string[] = []
   for (const file of seen) {
-    const { path, digest } = file
-    if (isWithin(tree, path)) {
-      const name = relative(tree, path)
-      const isOutput = BUNDLE.test(name) || (await isCompiledFile(path))
-      const { mtimeMs } = statSync(path)
-      const isCheckedOut = mtimeMs >= built.checkedOutAtMs && mtimeMs <= beganAtMs
-      const isBuilt = !isCheckedOut && (isCompiled || !isOutput)
-      const origin = isBuilt ? 'built' : isOutput ? 'prebuilt' : 'source'
-      const isCode = isOutput ? isBuilt : !file.isLauncher && isScript(file)
-      const marks = { ...(isCode && { isCode }), ...(isOutput && { blob: blobs.get(name) }) }
-      files.push({ path: name, digest, origin, ...marks })
+    const { path } = file
+    if (isWithin(tree, path)) files.push(await fileOfTree(file, built, blobs))
+    else if (isBelowLayer(path, built) && !DEPENDENCY.test(relative(repository, path))) {
+      const ignored = await fileOfAuthor(file, repository)
+      files.push(ignored)
+      if (ignored.origin === 'prebuilt' && file.isStarted) borrowed.push(ignored.path)
     } else if (isWithin(copiesOf(built), path) || isInstalled(path, built)) {
-      const origin = isCompiled ? 'built' : 'outside'
-      files.push({
-        path: path.replace(copiesOf(built), ''),
-        digest,
-        origin,
-        ...(isCompiled && { isCode: true }),
-      })
+      const installed = { ...outside(file), path: path.replace(copiesOf(built), '') }
+      files.push(built.readsNoSource ? installed : { ...installed, origin: 'built', isCode: true })
     } else {
       const own = ownVersionOf(path, unread, built)
       if (own !== undefined && !seen.some((other) => other.path === own))
@@ -258,7 +284,33 @@ async function describe(
       compiled: digestOf(code.filter(({ path }) => COMPILED.test(path))),
     }),
   }
-  return { executed, files: commitFiles }
+  const hasOwnCode = files.some(({ isCode }) => isCode)
+  return { executed, files: commitFiles, borrowed: hasOwnCode ? [] : borrowed }
+}
+
+async function fileOfTree(
+  file: SeenFile,
+  { tree, checkedOutAtMs, beganAtMs, readsNoSource }: BuiltProject,
+  blobs: ReadonlyMap<string, string>,
+): Promise<ExecutedFile> {
+  const path = relative(tree, file.path)
+  const isOutput = BUNDLE.test(path) || (await isCompiledFile(file.path))
+  const { mtimeMs } = statSync(file.path)
+  const isCheckedOut = mtimeMs >= checkedOutAtMs && mtimeMs <= beganAtMs
+  // Cargo links a program that it finds up to date, which copies that into the layer with its old time.
+  const isBuilt = isOutput ? mtimeMs > beganAtMs && !readsNoSource : !isCheckedOut
+  const origin = isBuilt ? 'built' : isOutput ? 'prebuilt' : 'source'
+  const isCode = isOutput ? isBuilt : !file.isLauncher && isScript(file)
+  const marks = { ...(isCode && { isCode }), ...(isOutput && { blob: blobs.get(path) }) }
+  return { path, digest: file.digest, origin, ...marks }
+}
+
+/** A file that git ignores. If a member starts it as a script, it is presumed to be generated. */
+async function fileOfAuthor(file: SeenFile, repository: string): Promise<ExecutedFile> {
+  const path = relative(repository, file.path)
+  const isGenerated = BUNDLE.test(path) || (file.isStarted && CODE_FILE.test(path))
+  const isOutput = isGenerated || (await isCompiledFile(file.path))
+  return { path, digest: file.digest, origin: isOutput ? 'prebuilt' : 'source' }
 }
 
 /** Shell scripts are left out, because they usually only start the program. */

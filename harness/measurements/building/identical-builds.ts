@@ -10,11 +10,10 @@ import { codeLines } from '../../../analysis/readers/source-outline.ts'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
 import { readText } from '../../machine/files/read.ts'
 import { listFiles } from '../../machine/git.ts'
-import { hashFiles } from '../../subjects/fingerprint.ts'
+import { essenceOf, haveSameCode } from '../../subjects/building/same-code.ts'
 import { differingPaths, isInert, TEST } from './commit-files.ts'
 import { COMPILED } from './executed-files.ts'
 import { haveSameAgent } from './same-agent.ts'
-import { haveSameCode } from './same-code.ts'
 import { type BuildRole, compilesAlike, isPlainBuild, runsDefaultTarget } from './same-source.ts'
 import type { Build } from './side.ts'
 
@@ -61,11 +60,19 @@ export async function areIdentical(builds: Builds): Promise<boolean> {
  */
 export async function areInterchangeable(builds: Builds): Promise<boolean> {
   if (await areIdentical(builds)) return true
-  const { base, candidate } = builds
+  if (relatePrograms(builds.base.executed, builds.candidate.executed).adaptersDiffer) return false
+  return (
+    changedInputs(builds).every((path) => COMPILED.test(path)) && (await haveSameOutput(builds))
+  )
+}
+
+/** Whether all that two builds of a project have written, and all that their members load, has the same code. `isCounted` selects among those files. */
+export async function haveSameOutput(
+  { base, candidate }: Builds,
+  isCounted: (path: string) => boolean = () => true,
+): Promise<boolean> {
   const [one, other] = [base.source, candidate.source]
   if (!one?.tree || !other?.tree || !one.hasStarted || !other.hasStarted) return false
-  if (relatePrograms(base.executed, candidate.executed).adaptersDiffer) return false
-  if (!changedInputs(builds).every((path) => COMPILED.test(path))) return false
   const executed = [base, candidate].flatMap((build) => build.executed?.files ?? [])
   const built = executed.filter(({ origin, isCode }) => origin === 'built' && isCode)
   // `go run` compiles at each start, and what a build installs elsewhere is replaced by the next one.
@@ -74,10 +81,9 @@ export async function areInterchangeable(builds: Builds): Promise<boolean> {
     [one.tree, other.tree].map((tree) => listFiles(tree, ['--others'])),
   )
   const outputs = untracked.flat().filter((path) => !INTERMEDIATE.test(path))
-  for (const name of new Set([...executed.map(({ path }) => path), ...outputs])) {
+  for (const name of new Set([...executed.map(({ path }) => path), ...outputs].filter(isCounted))) {
     const [path, otherPath] = [resolve(one.tree, name), resolve(other.tree, name)]
-    const haveSameBytes = (await hashFiles([path])) === (await hashFiles([otherPath]))
-    if (!haveSameBytes && !haveSameCode(path, otherPath)) return false
+    if ((await essenceOf(path)) !== (await essenceOf(otherPath))) return false
   }
   return true
 }

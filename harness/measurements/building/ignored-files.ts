@@ -1,4 +1,4 @@
-/** Finds the files of a working tree that git ignores, and that a build or a member may need. No checkout has them. */
+/** Finds the files of a working tree that git ignores, and that a build or a member may need. Only a view has them. */
 import { existsSync, lstatSync } from 'node:fs'
 import { join } from 'node:path'
 import { shortList } from '../../../analysis/metrics/commit-settings.ts'

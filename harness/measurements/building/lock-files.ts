@@ -1,167 +1,94 @@
 /**
- * Gives all sides the same versions for the requirements that they have in common and do not lock. A commit without a lock file
- * gets that of the working tree. Whatever the build of the first side still had to resolve, the later sides take from its checkout.
- * A requirement that differs is resolved as in a fresh clone, because the new version may be the very change that is to be judged.
+ * Gives all sides the same versions of the packages that they do not lock. A commit without a lock file gets that of the working
+ * tree, or else the one that the first side's build wrote. If the sides require a package differently, the new version may be the
+ * very change that is to be judged, so each side resolves its versions as in a fresh clone.
  */
 
 import { basename, dirname, join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { git, listFiles } from '../../machine/git.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
-import { digestOf } from '../../subjects/fingerprint.ts'
-import { mapPerCommand } from './command-scope.ts'
-import { differingPaths, type Listing } from './commit-files.ts'
-import { fitLock, type Requirements, requirementsIn, wouldResolveAgain } from './requirements.ts'
+import type { Listing } from './commit-files.ts'
+import { type Requirements, requirementsIn, wouldResolveAgain } from './requirements.ts'
 
 /** Texts by their paths in the repository. */
 export type Texts = Readonly<Record<string, string>>
 
 export type Locks = {
-  /** To be written into this checkout of the commit before its build. */
-  textsFor(tree: string): Texts
-  /** Those of the working tree that the commit lacks. */
+  /** The names of all lock files that the commit could have, and has not. */
+  readonly absent: readonly string[]
+  /** To be written into its checkout before the build. */
+  readonly texts: Texts
+  /** Those of them that are the working tree's. */
   readonly ofWorkingTree: Texts
-  /** Whether this checkout has a lock file for every manifest whose versions are open. */
-  isResolved(tree: string): boolean
-  /** Offers the lock files of this checkout to the later sides. */
-  share(tree: string): Promise<void>
+  /** The author's installed npm packages are those that this commit and the other side ask for. */
+  readonly hasSamePackages: boolean
 }
 
-/** By the name of the manifest, so that the packages of two languages stay apart. */
-type RequirementsByKind = Readonly<Record<string, Requirements>>
-
-type FirstSide = {
-  readonly checkout: string
-  /** A digest of its committed manifests and lock files. */
-  readonly declared: string
-  /** The lock files of its checkout that are not as committed. */
-  readonly resolved: Texts
-  readonly requirements: RequirementsByKind
-}
-
+const NPM_LOCKS = ['package-lock.json', 'npm-shrinkwrap.json', 'yarn.lock', 'pnpm-lock.yaml']
 const LOCKS_BY_MANIFEST: ReadonlyMap<string, readonly string[]> = new Map([
   ['Cargo.toml', ['Cargo.lock']],
-  ['package.json', ['package-lock.json', 'npm-shrinkwrap.json', 'yarn.lock', 'pnpm-lock.yaml']],
+  ['package.json', NPM_LOCKS],
   ['go.mod', ['go.sum']],
   ['pyproject.toml', ['uv.lock', 'poetry.lock']],
   ['Gemfile', ['Gemfile.lock']],
   ['mix.exs', ['mix.lock']],
 ])
 
-const PRESENT = ['--cached', '--others', '--exclude-standard']
-
-/** By the project and the lock files of its working tree. Every command builds its base first. */
-const firstSides = mapPerCommand<FirstSide>()
-
-/** `project` tells the projects of one repository apart. `candidate` is the commit that a base will be compared with. */
+/** `others` has the commit's other side, and the first side of this command. `firstTree` is the built checkout of the latter. */
 export async function chooseLocks(
   repository: string,
   commit: Listing,
-  project: string,
-  candidate: Listing | undefined,
+  others: readonly Listing[],
+  firstTree: string | undefined,
 ): Promise<Locks> {
-  const { checkout, ids } = commit
-  const manifests = [...ids.keys()].filter(isManifest)
-  const all = manifests.flatMap(locksBeside)
-  const unlocked = manifests.filter((manifest) => !isLocked(manifest, ids))
+  const manifests = [...commit.ids.keys()].filter((path) => LOCKS_BY_MANIFEST.has(basename(path)))
+  const isAbsent = (path: string): boolean => !commit.ids.has(path)
   // The lock file of one package manager must not displace that of another.
-  const lacking = manifests
-    .map(locksBeside)
-    .filter((paths) => !paths.some((path) => ids.has(path)))
-    .flat()
-  const declared = digestOf([...manifests, ...all].map((path) => [path, ids.get(path)]))
-  const ofWorkingTree = readTexts(repository, lacking)
-  const key = digestOf([repository, project, readTexts(repository, all)])
-  const first = firstSides.get(key)
-  const isFirst = first === undefined || first.checkout === checkout
-  const resolved = isFirst ? {} : first.resolved
-  const fitting = Object.entries(resolved).filter(([path]) => lacking.includes(path))
-  const shared = first?.declared === declared ? resolved : Object.fromEntries(fitting)
-  const isOpen = unlocked.length > 0 || Object.keys(ofWorkingTree).length > 0
-  const today = isOpen ? requirementsOf(repository, await listFiles(repository, PRESENT)) : {}
-  // What the candidate resolves anew, its base must resolve at the same time. A release in between would look like the commit's doing.
-  const ofCandidate = isOpen && candidate ? await diverging(commit, candidate) : []
-  const ofFirst = isFirst || first.declared === declared ? [] : [first.requirements]
+  const unlocked = manifests.filter((path) => locksBeside(path).every(isAbsent))
+  const needed = manifests.filter((path) => unlocked.length > 0 || path.endsWith('package.json'))
+  const present = await listFiles(repository, ['--cached', '--others', '--exclude-standard'])
+  const today = readTexts(
+    repository,
+    needed.filter((path) => present.includes(path)),
+  )
+  const sides = await Promise.all([commit, ...others].map((side) => textsAt(side, needed)))
+  const agree = (kind: string, all: readonly Texts[]): boolean => {
+    const [wanted = {}, ...rest] = all.map((texts) => requirementsOf(kind, texts))
+    return !rest.some((other) => wouldResolveAgain(kind, wanted, other))
+  }
+  const locksIn = (folder: string, all: readonly Texts[]): Texts =>
+    readTexts(folder, unlocked.filter((path) => agree(basename(path), all)).flatMap(locksBeside))
+  const ofWorkingTree = locksIn(repository, [...sides, today])
+  const npmLocks = [...commit.ids.keys()].filter((path) => NPM_LOCKS.includes(basename(path)))
+  const locked = await Promise.all([commit, ...others].map((side) => textsAt(side, npmLocks)))
+  const required = [...sides, today].map((texts) => requirementsOf('package.json', texts))
   return {
-    textsFor(tree) {
-      const wanted = requirementsOf(tree, manifests)
-      return {
-        ...fitLocks(ofWorkingTree, wanted, [today, ...ofFirst, ...ofCandidate]),
-        ...fitLocks(shared, wanted, ofFirst),
-      }
-    },
+    absent: manifests.flatMap(locksBeside).filter(isAbsent),
+    texts: { ...ofWorkingTree, ...(firstTree && locksIn(firstTree, sides)) },
     ofWorkingTree,
-    isResolved(tree) {
-      const written = new Map(Object.entries(readTexts(tree, all)))
-      // Go's versions follow from its manifest alone.
-      const open = unlocked.filter(
-        (path) => basename(path) !== 'go.mod' && !isLocked(path, written),
-      )
-      return Object.keys(requirementsOf(tree, open)).length === 0
-    },
-    async share(tree) {
-      if (!isFirst || all.length === 0) return
-      const modified = await listFiles(tree, ['--modified'])
-      const written = all.filter((path) => !ids.has(path) || modified.includes(path))
-      const requirements = requirementsOf(tree, manifests)
-      firstSides.set(key, { checkout, declared, resolved: readTexts(tree, written), requirements })
-    },
+    hasSamePackages: areEqual(required) && areEqual([...locked, readTexts(repository, npmLocks)]),
   }
 }
 
-/** The requirements of the candidate, if it will choose another version for a package of its base. Otherwise empty. */
-async function diverging(base: Listing, candidate: Listing): Promise<RequirementsByKind[]> {
-  if (!differingPaths(base.ids, candidate.ids).some(isManifest)) return []
-  const [before, after] = await Promise.all([requirementsAt(base), requirementsAt(candidate)])
-  const diverges = Object.entries(before).some(([kind, wanted]) =>
-    wouldResolveAgain(kind, wanted, after[kind] ?? {}),
-  )
-  return diverges ? [after] : []
+/** Git's text lacks the final line break, and a working tree may have other line endings. */
+function areEqual(values: readonly object[]): boolean {
+  const [first, ...rest] = values.map((value) => JSON.stringify(value).replace(/\\[rn]/g, ''))
+  return rest.every((other) => isDeepStrictEqual(first, other))
 }
 
-async function requirementsAt({ location, entries }: Listing): Promise<RequirementsByKind> {
+async function textsAt({ location, entries }: Listing, paths: readonly string[]): Promise<Texts> {
   const texts: Record<string, string> = {}
-  for (const { path, id, isSubmodule } of entries)
-    if (isManifest(path) && !isSubmodule)
-      texts[path] = await git(location, ['cat-file', 'blob', id])
-  return requirementsByKind(texts)
+  for (const { path, id } of entries.filter((entry) => paths.includes(entry.path)))
+    texts[path] = await git(location, ['cat-file', 'blob', id])
+  return texts
 }
 
-function isManifest(path: string): boolean {
-  return LOCKS_BY_MANIFEST.has(basename(path))
-}
-
-/** The member of a workspace has its lock file in a folder above it. */
-function isLocked(manifest: string, ids: ReadonlyMap<string, string>): boolean {
-  if (locksBeside(manifest).some((path) => ids.has(path))) return true
-  const folder = dirname(manifest)
-  return folder !== '.' && isLocked(join(dirname(folder), basename(manifest)), ids)
-}
-
-function requirementsOf(folder: string, paths: readonly string[]): RequirementsByKind {
-  return requirementsByKind(readTexts(folder, paths.filter(isManifest)))
-}
-
-function requirementsByKind(texts: Texts): RequirementsByKind {
-  const kinds = [...LOCKS_BY_MANIFEST.keys()].map((kind) => {
-    const manifests = Object.entries(texts).filter(([path]) => basename(path) === kind)
-    return [kind, requirementsIn(Object.fromEntries(manifests))] as const
-  })
-  return Object.fromEntries(kinds.filter(([, found]) => Object.keys(found).length > 0))
-}
-
-function fitLocks(
-  locks: Texts,
-  wanted: RequirementsByKind,
-  others: readonly RequirementsByKind[],
-): Texts {
-  const fitted = Object.entries(locks).flatMap(([path, text]) => {
-    const [kind = ''] =
-      [...LOCKS_BY_MANIFEST].find(([, names]) => names.includes(basename(path))) ?? []
-    const ofOthers = others.map((other) => other[kind] ?? {})
-    const lock = fitLock(path, text, wanted[kind] ?? {}, ofOthers)
-    return lock === undefined ? [] : [[path, lock]]
-  })
-  return Object.fromEntries(fitted)
+/** `kind` is the name of the manifest, so that the packages of two languages stay apart. */
+function requirementsOf(kind: string, texts: Texts): Requirements {
+  return requirementsIn(
+    Object.fromEntries(Object.entries(texts).filter(([path]) => basename(path) === kind)),
+  )
 }
 
 function locksBeside(manifest: string): string[] {

@@ -1,7 +1,7 @@
 /** Finds the files that a member runs, by starting one. This sees through wrapper scripts, interpreters and linkers. */
 
-import { lstatSync, realpathSync } from 'node:fs'
-import { join } from 'node:path'
+import { lstatSync, readlinkSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
 import { mentionsEvents } from '../../cluster/adapted/event-code.ts'
@@ -14,6 +14,7 @@ import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { listFiles } from '../../machine/git.ts'
 import { namesIn, readCommandLine, readText, unlessGone } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
+import { onDisk, viewAround } from '../../machine/views/view.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
 import { pathsAmong } from '../../subjects/fingerprint.ts'
 import { speaksContract } from '../../subjects/from-adapter.ts'
@@ -101,7 +102,10 @@ export async function observeMember(
       throw new Error(started.cluster.brokenBy ?? member?.describeEnd())
     if (lacksEvents) observed.noteSilence(EVENT_WAIT_MS.full)
     const pids = pidsOfTree(member.pid)
-    const [commands, open] = [pids.flatMap(commandOf), pids.flatMap(filesHeldBy)]
+    const [commands, open] = [
+      pids.flatMap((pid) => commandOf(pid, tree)),
+      pids.flatMap(filesHeldBy),
+    ]
     await member.kill()
     const modules = output().match(PATH_IN_LINE) ?? []
     const read = (await listReads?.()) ?? []
@@ -144,9 +148,22 @@ function withStderrIn(path: string, program: MemberProgram): MemberProgram {
   }
 }
 
-function commandOf(pid: number): string[] {
-  const cwd = targetOf(`/proc/${pid}/cwd`)[0] ?? '/'
-  return [...targetOf(`/proc/${pid}/exe`), ...pathsAmong(readCommandLine(pid).slice(1), cwd)]
+function commandOf(pid: number, tree: string | undefined): string[] {
+  const [cwd = '/'] = linkOf(`/proc/${pid}/cwd`)
+  return [...linkOf(`/proc/${pid}/exe`), ...filesAmong(readCommandLine(pid).slice(1), cwd, tree)]
+}
+
+/** The files that the words of a command line name, for a member of the side in `tree`. */
+export function filesAmong(
+  words: readonly string[],
+  cwd: string,
+  tree: string | undefined,
+): string[] {
+  const paths = words.flatMap((word) => [word, ...word.split(/[=:\s]/)])
+  return pathsAmong(
+    paths.map((path) => onDisk(resolve(cwd, path), viewAround(tree))),
+    cwd,
+  )
 }
 
 /** Mapped code, and files that are open only for reading, such as jars. */
@@ -155,11 +172,11 @@ function filesHeldBy(pid: number): string[] {
   const descriptors = namesIn(`/proc/${pid}/fd`).map((fd) => `/proc/${pid}/fd/${fd}`)
   const isReadOnly = (link: string) =>
     ((lstatSync(link, { throwIfNoEntry: false })?.mode ?? 0) & 0o600) === 0o400
-  const held = [...mapped, ...descriptors.filter(isReadOnly).flatMap(targetOf)]
-  return held.filter((path) => !/^\/(?:proc|sys|dev)\//.test(path))
+  const held = [...mapped, ...descriptors.filter(isReadOnly).flatMap(linkOf)]
+  return held.filter((path) => /^\/(?!(?:proc|sys|dev)\/)/.test(path))
 }
 
-/** Empty if the link leads to no file, as for a socket or a process that has ended. */
-export function targetOf(link: string): string[] {
-  return unlessGone([], () => [realpathSync.native(link)])
+/** The path as the process knows it, which in a view may not exist for us. Empty if the process has ended. */
+function linkOf(link: string): string[] {
+  return unlessGone([], () => [readlinkSync(link)])
 }

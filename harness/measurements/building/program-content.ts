@@ -2,14 +2,13 @@
  * A digest of all that the members of a build can load. Two builds of one program differ in the path of their checkouts and in their
  * times, so those are left out. If a build differs in any other way, a stored measurement is not reused, which only costs time.
  */
-import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
 import { isCompiledFile, isRegular, isWithin } from '../../machine/files/read.ts'
 import { listFiles } from '../../machine/git.ts'
+import { essenceOf } from '../../subjects/building/same-code.ts'
 import { digestOf } from '../../subjects/fingerprint.ts'
 import type { BuildFolders } from './build-cache.ts'
-import { loadedContentOf } from './same-code.ts'
 
 /** Installed packages follow from the lock files, and the rest is for the compiler's next run. */
 const NOT_LOADED = [
@@ -22,9 +21,6 @@ const NOT_LOADED = [
 /** Objects, bytecode that Python writes when it runs, and Cargo's second name for an executable. */
 const BY_PRODUCT = /\.(?:[oad]|rlib|rmeta|pyc)$|-[0-9a-f]{16}$/
 const BYTECODE = /\.(?:class|beam|wasm)$/
-const ZIP_ENTRY = 'PK\x01\x02'
-/** Maven writes the time of the build into this. */
-const DATED_ENTRY = /\/pom\.properties$/
 
 /** `seen` has the files that a member ran or read when it started. It may load any other code that the build wrote later. */
 export async function contentOf(
@@ -44,25 +40,4 @@ export async function contentOf(
     digests.push(digestOf([path, await essenceOf(path)].join().replaceAll(folder, '')))
   }
   return digestOf(digests.sort())
-}
-
-async function essenceOf(path: string): Promise<string> {
-  const loaded = loadedContentOf(path)
-  if (loaded !== undefined) return loaded
-  const bytes = await readFile(path).catch(() => Buffer.alloc(0))
-  return (bytes.toString('latin1', 0, 2) === 'PK' && zipListing(bytes)) || bytes.toString('latin1')
-}
-
-/** The names and checksums in the central directory of a jar, without their times. */
-function zipListing(bytes: Buffer): string {
-  const entries: string[] = []
-  const headerBytes = 46
-  let at = bytes.indexOf(ZIP_ENTRY, 0, 'latin1')
-  while (at >= 0 && at + headerBytes <= bytes.length) {
-    const nameAt = at + headerBytes
-    const name = bytes.toString('latin1', nameAt, nameAt + bytes.readUInt16LE(at + 28))
-    if (!DATED_ENTRY.test(name)) entries.push(`${name} ${bytes.readUInt32LE(at + 16)}`)
-    at = bytes.indexOf(ZIP_ENTRY, at + 1, 'latin1')
-  }
-  return entries.sort().join('\n')
 }

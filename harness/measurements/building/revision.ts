@@ -53,14 +53,11 @@ export async function resolveRevision(
   return { name: ref, commit, checkout: sha, subject }
 }
 
-/** HEAD with all changes, including new files that git does not ignore, and the changes in its submodules. `ignored` names further files. */
-export async function workingTree(
-  folder: string,
-  ignored: readonly string[] = [],
-): Promise<CommitRevision> {
+/** HEAD with all changes, including new files that git does not ignore, and the changes in its submodules. */
+export async function workingTree(folder: string): Promise<CommitRevision> {
   const repository = await repositoryAt(folder)
   const head = await resolveRevision(repository, 'HEAD')
-  const checkout = await takeSnapshot(repository, head.commit.sha, ignored)
+  const checkout = await takeSnapshot(repository, head.commit.sha)
   if (checkout === undefined) return { ...head, name: WORKING_TREE }
   // `git status` would run the filters of the user's repository, and Git LFS writes to it.
   const query = [
@@ -96,7 +93,7 @@ export async function restoreSnapshot(
   const outputs = await possibleOutputs(repository)
   for (let count = 0; count <= outputs.length; count++) {
     const omitted = outputs.slice(0, count)
-    if ((await takeSnapshot(repository, commit.sha, [], omitted)) === checkout) return
+    if ((await takeSnapshot(repository, commit.sha, omitted)) === checkout) return
   }
   refuse(
     'the measurement cannot be resumed: the working tree has changed since it began',

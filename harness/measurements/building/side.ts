@@ -13,9 +13,11 @@ import { placeInTree, repositoryAt } from '../../machine/git.ts'
 import { refuse } from '../../machine/option.ts'
 import { refuseOnWindows } from '../../machine/platform.ts'
 import { allowance } from '../../machine/rights/this-process.ts'
+import { onDisk, viewAround } from '../../machine/views/view.ts'
 import type { MeasuredProgram, RunOptions } from '../../run/run-options.ts'
-import { buildOfCommand } from '../../subjects/building/project-build.ts'
-import type { Fingerprint } from '../../subjects/fingerprint.ts'
+import { placeOfCommand } from '../../subjects/building/build-of-run.ts'
+import { ignoredProgram, isOfVirtualEnvironment } from '../../subjects/building/project-build.ts'
+import { digestOf, type Fingerprint, hashFiles } from '../../subjects/fingerprint.ts'
 import type { Setting } from '../../subjects/implementation.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { ADAPTER_FILE, hasAdapter, isFolder, nearestFolder } from '../../subjects/project-folder.ts'
@@ -61,7 +63,7 @@ import {
 import { surroundingsOf } from './surroundings.ts'
 import { unbuiltInputs } from './unbuilt-inputs.ts'
 
-/** `--build` and `--start`. Both run in the checkout of each commit. */
+/** `--build` and `--start`. Both run in each commit's view of the project. */
 export type ProjectCommands = {
   /** A shell command; undefined if there is nothing to build. */
   readonly build?: string | undefined
@@ -69,7 +71,7 @@ export type ProjectCommands = {
   readonly start: string
 }
 
-type StartFacts = Pick<Inspected, 'neverReady' | 'startFailure' | 'installed' | 'confirm'>
+type StartFacts = Pick<Inspected, 'neverReady' | 'startFailure' | 'confirm'>
 
 export type Build = Partial<StartFacts> & {
   readonly revision: Revision
@@ -85,7 +87,7 @@ export type Build = Partial<StartFacts> & {
   readonly agent?: AgentBuild
   /** Undefined for an installed subject. */
   readonly files?: CommitFiles
-  /** For the working tree of a project: the files that its code refers to, and that it lacks because git ignores them. */
+  /** For a plain checkout of the working tree: the files that its code refers to, and that it lacks because git ignores them. */
   readonly ignored?: readonly string[]
   /** What its members run. Undefined if that is not known. */
   readonly executed?: Executed | undefined
@@ -170,13 +172,15 @@ export async function projectAt(
   const current = findImplementation(start)
   chooseSettings(current, settings)
   const isBare = home === undefined && commands?.build === undefined
+  const { place, build: derived } = await placeOfCommand(start, home ?? folder)
+  const isDerived = isBare && current.buildCommand === undefined && derived !== undefined
   return {
     repository,
-    subfolder: await placeInTree(home ?? folder),
+    subfolder: await placeInTree(place),
     start,
     build: commands?.build,
-    currentBuild:
-      current.buildCommand ?? (isBare ? await buildOfCommand(start, folder) : undefined),
+    currentBuild: isDerived ? derived : current.buildCommand,
+    isDerived,
     wantsChecks: settings.checked === true,
   }
 }
@@ -186,8 +190,14 @@ async function commitSide(request: SideRequest, folder: string): Promise<Build> 
   const project = await projectAt(folder, building.project, settings)
   const repository = project?.repository ?? (await repositoryAt(folder))
   await restoreSnapshot(repository, revision)
-  if (building.candidate) await restoreSnapshot(repository, building.candidate)
-  if (project !== undefined) return await projectSide(request, project)
+  if (building.other) await restoreSnapshot(repository, building.other)
+  if (project !== undefined) {
+    return await projectSide(request, project).catch((error: unknown) => {
+      if (!project.isDerived || !(error instanceof UnmeasurableError)) throw error
+      const suggestion = `${error.suggestion ?? ''}\nIf you build it with another command, add that with --build.`
+      throw new UnmeasurableError(error.message, { suggestion: suggestion.trim(), cause: error })
+    })
+  }
   const library = implementationIn(repository)
   if (library === undefined) refuseUnknownProject(repository)
   if (library?.at === undefined) {
@@ -216,11 +226,12 @@ async function projectSide(
   const built = await buildProject(project, revision, building)
   const { tree, supplied } = built
   const side = await open(request, subjectAtCommit(start, tree, subfolder), join(tree, subfolder))
-  await requireExecutable(side, built, build !== undefined)
-  const { isOutdated, isObserved, ...inspected } = await inspect(request, side, built)
+  await requireExecutable(side, built, project)
+  const { isOutdated, isObserved, borrowed, ...inspected } = await inspect(request, side, built)
   const startFailure = inspected.startFailure?.replaceAll(`${tree}/`, '')
-  if (isOutdated && build !== undefined && mayRebuild) {
-    forgetBuild(project, revision)
+  // A build may leave a program alone that exists, as a rule without prerequisites does.
+  if ((isOutdated || borrowed.length > 0) && build !== undefined && mayRebuild) {
+    forgetBuild(project, revision, borrowed)
     return await projectSide(request, project, false)
   }
   const executed = {
@@ -233,22 +244,39 @@ async function projectSide(
   const shared = executed.files.find(
     ({ origin, path }) => origin === 'outside' && path.startsWith(`${repository}/`),
   )
-  if (shared && !shared.path.includes('/node_modules/')) {
+  const hasView = viewAround(tree) !== undefined
+  if (
+    shared &&
+    !hasView &&
+    !shared.path.includes('/node_modules/') &&
+    !isOfVirtualEnvironment(shared.path)
+  ) {
     warn(
       `every commit uses ${shared.path} from the working tree. If that is the program, make its path relative.`,
     )
   }
   const ignored =
-    revision.name === WORKING_TREE && inspected.files
+    (hasView || revision.name === WORKING_TREE) && inspected.files
       ? await ignoredInputs(repository, tree, inspected.files.refersTo)
       : []
-  const lacking = ignored.filter((path) => !inspected.files?.ids.has(path))
+  const others = ignored.filter((path) => !inspected.files?.ids.has(path))
+  const lacking = hasView ? [] : others
+  // A member may read these at any time, so a stored comparison depends on them.
+  const settings = hasView ? await hashFiles(others.map((path) => join(repository, path))) : ''
+  const content = digestOf([executed.content, settings])
   for (const { message } of findingsOfIgnored(lacking)) warn(`${message}.`)
   const buildCommand = project.build ?? side.subject.implementation.buildCommand ?? build
   const source = { repository, tree, hasStarted: isObserved, buildCommand }
   const fingerprint = { ...inspected.fingerprint, ...supplied }
   return await withLibraryFacts(
-    { ...inspected, startFailure, fingerprint, executed, ignored: lacking, source },
+    {
+      ...inspected,
+      startFailure,
+      fingerprint,
+      executed: { ...executed, content },
+      ignored: lacking,
+      source,
+    },
     building,
   )
 }
@@ -341,14 +369,20 @@ export async function libraryFacts(
 async function requireExecutable(
   { program, revision }: Build,
   built: BuiltProject,
-  hasBuild: boolean,
+  { repository, subfolder, start, build, currentBuild }: Project,
 ): Promise<void> {
+  const hasBuild = (build ?? currentBuild) !== undefined
+  // A view has the author's own program, which every side would run.
+  const unbuilt = hasBuild ? undefined : await ignoredProgram(start, join(repository, subfolder))
   const { file, cwd = '.' } = sampleCommand(program, configFrom('default'))
   const isOwn = /^[^/]+\//.test(file) || file.startsWith(built.tree)
-  if (!isOwn || existsSync(resolve(cwd, file))) return
+  const isOfEnvironment = isOfVirtualEnvironment(resolve(repository, subfolder, file))
+  const isMissing = isOwn && !isOfEnvironment && !existsSync(onDisk(resolve(cwd, file)))
+  if (!isMissing && unbuilt === undefined) return
   if (!hasBuild) {
-    throw new UnmeasurableError(`the checkout of ${revision.name} has no ${file}`, {
-      suggestion: "Give the command that builds it, as the adapter's build or with --build.",
+    throw new UnmeasurableError(`the checkout of ${revision.name} has no ${unbuilt ?? file}`, {
+      suggestion:
+        "Give the command that builds it, as the adapter's build or with --build. compare remembers that for this folder.",
     })
   }
   const log = await readText(join(built.folder, 'build.log'))

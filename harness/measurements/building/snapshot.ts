@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { copyFiles } from '../../machine/files/cached-folder.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { askGit, type GitFolders, git, listFiles, shaOf } from '../../machine/git.ts'
+import { toolFoldersAmong } from '../../machine/tool-folders.ts'
 import { borrowRepository } from './borrowed-repository.ts'
 
 /** A fixed author and date give the same content the same hash. */
@@ -33,12 +34,11 @@ export function snapshotRepository(commit: string): GitFolders | undefined {
 /**
  * Commits all changes on top of `head`, including new files that git does not ignore and the changes in submodules and
  * nested repositories. Returns undefined if there are none. A repository without commits has no `head`.
- * `ignored` names further files to include, and `omitted` new files to leave out.
+ * `omitted` names new files to leave out.
  */
 export async function takeSnapshot(
   repository: string,
   head: string | undefined,
-  ignored: readonly string[] = [],
   omitted: readonly string[] = [],
 ): Promise<string | undefined> {
   await using unlessKept = new AsyncDisposableStack()
@@ -51,7 +51,6 @@ export async function takeSnapshot(
 
   await adoptSparsePatterns(ours, sourceDir)
   await stageChanges(ours, omitted)
-  for (const path of ignored) await git(ours, ['update-index', '--add', '--', path])
   const tree = await writeTree()
   if (tree === unchangedTree) return undefined
 
@@ -72,13 +71,16 @@ async function adoptSparsePatterns(ours: GitFolders, sourceDir: string): Promise
 }
 
 async function stageChanges(ours: GitFolders, omitted: readonly string[]): Promise<void> {
-  const [tracked, untracked] = await Promise.all([
+  const [tracked, others] = await Promise.all([
     listFiles(ours, ['--stage']),
     listFiles(ours, ['--others', '--exclude-standard']),
   ])
+  const pathOf = (line: string): string => line.slice(line.indexOf('\t') + 1)
+  const ofTools = toolFoldersAmong(ours.tree, others, tracked.map(pathOf))
+  const untracked = others.filter((path) => !ofTools.some((one) => path.startsWith(`${one}/`)))
   const submodules = tracked
     .filter((line) => line.startsWith(SUBMODULE_MODE))
-    .map((line) => line.slice(line.indexOf('\t') + 1))
+    .map(pathOf)
     .filter((path) => existsSync(join(ours.tree, path, '.git')))
   // Only a nested repository is listed as a folder.
   const nested = untracked.filter((path) => path.endsWith('/')).map((path) => path.slice(0, -1))
@@ -87,7 +89,7 @@ async function stageChanges(ours: GitFolders, omitted: readonly string[]): Promi
   const logs = untracked.filter(
     (path) => omitted.includes(path) || isOwnOutput(join(ours.tree, path)) || LOG.test(path),
   )
-  const exclusions = [...inner, ...logs].map((path) => `:(exclude,literal)${path}`)
+  const exclusions = [...inner, ...logs, ...ofTools].map((path) => `:(exclude,literal)${path}`)
   await git(ours, ['add', '--all', '--', '.', ...exclusions])
   await stageForcedFiles(ours)
 

@@ -62,13 +62,13 @@ function stateOfAllPrograms(): string {
 }
 
 /** Covers every program of this name, because a wrapper such as ccache calls the next one. */
-export function stateOfProgram(name: string): string {
+function stateOfProgram(name: string): string {
   const programs = searchFolders().map((folder) => join(folder, name))
   return [...new Set(programs.filter(isExecutable).map(stateOf))].join()
 }
 
 /** Installers keep modification times, but no program can keep a change time. */
-export function stateOf(path: string): string {
+function stateOf(path: string): string {
   const stats = statsOf(path)
   return stats === undefined ? 'absent' : [stats.ino, stats.size, stats.ctimeNs].join(' ')
 }

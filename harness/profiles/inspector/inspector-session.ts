@@ -14,7 +14,7 @@ export class InspectorSession implements AsyncDisposable {
   onThread: { started?(thread: InspectedThread): void; ended?(): void } = {}
   /** Only the first call has an effect. */
   readonly release = onlyOnce(() => this.#disconnect())
-  readonly #pid: number
+  readonly pid: number
   readonly #port: InspectorPort
   readonly #process: ReturnType<typeof readProcess>
   #client: InspectorClient | undefined
@@ -32,7 +32,7 @@ export class InspectorSession implements AsyncDisposable {
   }
 
   private constructor(pid: number, port: InspectorPort) {
-    this.#pid = pid
+    this.pid = pid
     this.#port = port
     this.#process = readProcess(pid)
   }
@@ -73,7 +73,7 @@ export class InspectorSession implements AsyncDisposable {
   async #disconnect(): Promise<readonly Finding[]> {
     const stillOpenWarning: Finding = {
       code: 'inspector-open',
-      message: `the inspector of process ${this.#pid} is still open`,
+      message: `the inspector of process ${this.pid} is still open`,
       advice: 'Every user of this machine can debug the process until it is restarted.',
     }
     try {
@@ -83,7 +83,7 @@ export class InspectorSession implements AsyncDisposable {
         const disabled = [...this.threads].map((thread) => thread.call('Profiler.disable'))
         await Promise.allSettled(disabled)
         await client.close()
-        const message = `the inspector of process ${this.#pid} was open before the capture, without an --inspect option, and stays open`
+        const message = `the inspector of process ${this.pid} was open before the capture, without an --inspect option, and stays open`
         return this.#port.wasLeftOpen && !this.#isEnding ? [{ ...stillOpenWarning, message }] : []
       }
       const closing = client.main.call(CLOSE_COMMAND.method, CLOSE_COMMAND.params)

@@ -16,6 +16,7 @@ import type { Watch } from '../../cluster/attach-instrument.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { readCommandLine, readThreads, unlessGone } from '../../machine/process-info.ts'
 import { unavailable } from '../../machine/tools/tool.ts'
+import { viewOf } from '../../machine/views/view.ts'
 import { onlyOnce } from '../../machine/wait.ts'
 import type { Backend, Profiled, ProfilerOptions, RawData } from '../backend.ts'
 import { isNode } from '../process-runtime.ts'
@@ -160,7 +161,7 @@ class InspectorWatch implements Watch<Profiled> {
     const profiles: Profile[] = []
     const warnings: Finding[] = []
     this.#session.onThread = {}
-    const locate = sourceLocator()
+    const locate = sourceLocator(Date.now(), viewOf(this.#pid))
     const fetched = [...this.#session.threads].map(async (thread) => {
       try {
         const { profile } = (await thread.call('Profiler.stop')) as { profile: unknown }

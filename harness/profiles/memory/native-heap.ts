@@ -19,6 +19,7 @@ import { refuseFullDisk } from '../../machine/files/writable.ts'
 import { readText } from '../../machine/process-info.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
 import { callgrindAvailability, sendToValgrind } from '../../machine/tools/valgrind.ts'
+import { onDisk, viewOf } from '../../machine/views/view.ts'
 import { demangled, inlinedFunctions } from '../symbols/binutils.ts'
 import { type OriginRule, originRule } from '../symbols/own-code.ts'
 import { type MemoryProfiler, type Reading, watchReadings } from './memory-profiler.ts'
@@ -112,7 +113,7 @@ function codeMappings(pid: number): Mapping[] {
       start: Number(`0x${start}`),
       end: Number(`0x${end}`),
       offset: Number(`0x${offset}`),
-      path,
+      path: onDisk(path, viewOf(pid)),
     }))
     .filter(({ path }) => !/^(?:massif|vgpreload_\w+)-/.test(objectName(path)))
 }

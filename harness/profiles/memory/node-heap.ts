@@ -8,6 +8,7 @@ import { mergeProfiles } from '../../../analysis/stacks/merge-profiles.ts'
 import type { CaptureOptions } from '../../capture/record-capture.ts'
 import type { Target } from '../../capture/target/target.ts'
 import { UserError } from '../../machine/errors.ts'
+import { viewOf } from '../../machine/views/view.ts'
 import { waitFor } from '../../machine/wait.ts'
 import type { Profiled } from '../backend.ts'
 import type { InspectedThread } from '../inspector/inspector-client.ts'
@@ -138,7 +139,7 @@ export async function readNodeSamples(
   kind: MemorySampling['nodeView'],
 ): Promise<Pick<Profiled, 'profiles' | 'raw'>> {
   if (kind === 'allocations' && !(await keepsCollected(session))) return { profiles: [], raw: [] }
-  const locate = sourceLocator()
+  const locate = sourceLocator(Date.now(), viewOf(session.pid))
   const read = async (thread: InspectedThread) => {
     const { profile } = (await thread.call('HeapProfiler.getSamplingProfile')) as {
       profile: { head: HeapNode }

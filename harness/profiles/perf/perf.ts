@@ -27,6 +27,7 @@ import {
 } from '../../machine/tools/perf.ts'
 import { hasTracepoint } from '../../machine/tools/requirements.ts'
 import { type Attachment, requireAvailable } from '../../machine/tools/tool.ts'
+import { onDisk, type View, viewOf } from '../../machine/views/view.ts'
 import { onlyOnce } from '../../machine/wait.ts'
 import type { Backend, Profiled, ProfilerOptions, RawData } from '../backend.ts'
 import { askJvm, attachSocket } from '../jvm/attach.ts'
@@ -35,7 +36,7 @@ import { type Runtime, runtimeOf } from '../process-runtime.ts'
 import { sourceLocator } from '../source-maps.ts'
 import { cutStacksWarning, kernelNamesWarning, strippedWarning } from './cut-stacks.ts'
 import { mapStackPages } from './map-stacks.ts'
-import { readPerfData } from './read-samples.ts'
+import { type PerfFile, readPerfData } from './read-samples.ts'
 
 const CAPTURE = 'perf.data'
 /**
@@ -92,13 +93,17 @@ export const perf: Backend = {
       runtime,
       seesKernel,
       frequencyHz,
-      files: parts.map(({ capturePath }) => capturePath),
+      files: parts.map(({ capturePath, view }) => ({ path: capturePath, view })),
       pids: membersOf(target).flat(),
       executable: executableOf(target.pid),
       hasUnwinder: hasFramePointers || stackCopies !== undefined,
     }
     if (stackCopies !== undefined) recording.pids.forEach(mapStackPages)
-    const share = stackCopies && { ...stackCopies, bufferKiB: stackCopies.bufferKiB / recorders }
+    const share = stackCopies && {
+      ...stackCopies,
+      bufferKiB:
+        stackCopies.bufferKiB / Math.max(recorders, 2 ** Math.ceil(Math.log2(parts.length))),
+    }
     const attaching = parts.map(async (part) =>
       resources.use(
         await attachPerfRecord({
@@ -133,7 +138,7 @@ type Recording = {
   readonly runtime: Runtime
   readonly executable: string | undefined
   readonly pids: readonly number[]
-  readonly files: readonly string[]
+  readonly files: readonly PerfFile[]
   readonly frequencyHz: number
   readonly hasUnwinder: boolean
   readonly seesKernel: boolean
@@ -144,13 +149,22 @@ function membersOf(target: Target): readonly (readonly number[])[] {
   return target.program?.isOurs ? [target.pids()] : target.memberPids()
 }
 
-/** Deals the members out in turn, so that a recorder that starts late affects every cluster alike. */
+/**
+ * Deals the members out in turn, so that a recorder that starts late affects every cluster alike. Two views have different
+ * programs at one path, so they never share a recorder.
+ */
 function partsOf(
   members: readonly (readonly number[])[],
   recorders: number,
   folder: string,
-): { readonly pids: number[]; readonly capturePath: string }[] {
-  return [...Map.groupBy(members, (_, index) => index % recorders)].map(([index, group]) => ({
+): { readonly pids: number[]; readonly capturePath: string; readonly view: View | undefined }[] {
+  const byView = Map.groupBy(members, ([pid = 0]) => viewOf(pid))
+  const perView = Math.ceil(recorders / byView.size)
+  const groups = [...byView].flatMap(([view, all]) =>
+    [...Map.groupBy(all, (_, index) => index % perView).values()].map((group) => ({ view, group })),
+  )
+  return groups.map(({ view, group }, index) => ({
+    view,
     pids: group.flat(),
     capturePath: join(folder, index === 0 ? CAPTURE : `${CAPTURE}.${index}`),
   }))
@@ -200,8 +214,9 @@ async function read(
   const { runtime, frequencyHz } = recording
   const map = readText(perfMapPath(target.pid)) || undefined
   // The process may see other files at the same paths, as in a container.
-  const root = target.isAlive() ? `/proc/${target.pid}/root` : ''
-  const findBinary = (object: string) => `${root}${object}`
+  const root =
+    target.isAlive() && !recording.files.some(({ view }) => view) ? `/proc/${target.pid}/root` : ''
+  const findBinary = (object: string) => onDisk(`${root}${object}`)
   const options = {
     title: '',
     frequencyHz,
@@ -211,7 +226,7 @@ async function read(
     discard,
     periods: periods?.(),
   }
-  const files = recording.files.filter((path) => existsSync(path))
+  const files = recording.files.filter(({ path }) => existsSync(path))
   const profiles = files.length > 0 ? await readPerfData(files, options) : []
   const raw: RawData[] = map === undefined ? [] : [{ name: `perf-${target.pid}.map`, content: map }]
   const ownWarnings = presentOf([

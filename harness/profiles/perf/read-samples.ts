@@ -9,8 +9,12 @@ import { UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { refuseFullDisk } from '../../machine/files/writable.ts'
 import { startPerfScript } from '../../machine/tools/perf.ts'
+import type { View } from '../../machine/views/view.ts'
 import { type FindBinary, symbolizedProfiles } from '../symbols/binaries.ts'
 import { linkFiles, runningFiles } from './replaced-files.ts'
+
+/** A recording, and the view in which its processes ran. */
+export type PerfFile = { readonly path: string; readonly view?: View | undefined }
 
 /** In lengths of a period. */
 const LOOK_BACK = 10
@@ -31,7 +35,7 @@ export async function parsePerfChunks(
  * the fields that the recording has.
  */
 export async function readPerfData(
-  paths: readonly string[],
+  files: readonly PerfFile[],
   options: PerfScriptOptions & {
     readonly findBinary: FindBinary
     /** The recorded processes, which may run files that have since been replaced. */
@@ -45,16 +49,33 @@ export async function readPerfData(
   const running = runningFiles(options.pids ?? [])
   await using folder = running.size > 0 ? await temporaryFolder() : undefined
   if (folder !== undefined) await linkFiles(running, folder.path)
-  for (const path of paths) await readInto(parser, path, fields, options, folder?.path)
+  for (const file of files) await readInto(parser, file, fields, options, folder?.path)
   return await symbolizedProfiles(
     parser,
     (object) => running.get(object) ?? options.findBinary(object),
   )
 }
 
+/** Gives the files of a view the names that tell them from those of the other side, and of the author. */
+async function* withLayerPaths(
+  chunks: AsyncIterable<string>,
+  { folder, layer }: View,
+): AsyncGenerator<string, void> {
+  // The folder's path may also be the end of another path.
+  const inFolder = new RegExp(`(?<![\\w.-])${folder.replace(/[^\w/]/g, '\\$&')}/`, 'g')
+  let partialLine = ''
+  for await (const chunk of chunks) {
+    const text = partialLine + chunk
+    const end = text.lastIndexOf('\n') + 1
+    partialLine = text.slice(end)
+    yield text.slice(0, end).replace(inFolder, () => `${layer}/`)
+  }
+  yield partialLine
+}
+
 async function readInto(
   parser: PerfScriptParser,
-  path: string,
+  { path, view }: PerfFile,
   fields: readonly string[] | undefined,
   { discard, periods }: PerfScriptOptions & { readonly discard?: AbortSignal | undefined },
   symbolFolder: string | undefined,
@@ -64,8 +85,9 @@ async function readInto(
     fromS: fromS - LOOK_BACK * (toS - fromS),
     toS,
   }))
-  await using script = await startPerfScript(path, fields, times, symbolFolder)
-  for await (const chunk of decodeChunks(script.stdout)) {
+  await using script = await startPerfScript(path, fields, times, symbolFolder, view?.layer)
+  const chunks = decodeChunks(script.stdout)
+  for await (const chunk of view ? withLayerPaths(chunks, view) : chunks) {
     discard?.throwIfAborted()
     parser.push(chunk)
   }

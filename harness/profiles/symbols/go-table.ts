@@ -7,6 +7,7 @@
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import type { Symbols } from '../../../analysis/stacks/source-position.ts'
 import { ElfFile, stringAt, word } from '../../machine/elf-file.ts'
+import { onDisk, type View } from '../../machine/views/view.ts'
 
 type Layout = {
   /** The size of the fixed part of a function's entry. */
@@ -41,10 +42,10 @@ export function isGoBinary({ sections }: ElfFile): boolean {
   return ['.go.buildinfo', '.gopclntab', '.note.go.buildid'].some((name) => sections.has(name))
 }
 
-/** Looks addresses up in Go programs. Each program is read once, and each address looked up once. */
-export function goSymbols(): Symbols {
+/** Looks addresses up in Go programs. Each program is read once, and each address looked up once. `view` is that of their processes. */
+export function goSymbols(view?: View): Symbols {
   const read = (path: string) => {
-    using elf = ElfFile.open(path)
+    using elf = ElfFile.open(onDisk(path, view))
     return { table: elf && GoTable.read(elf), places: new Map<number, ReturnType<Symbols>>() }
   }
   const programs = new Map<string, ReturnType<typeof read>>()

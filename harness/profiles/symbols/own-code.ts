@@ -65,7 +65,7 @@ export function withMemberProgramApart(profile: Profile): Profile {
 }
 
 /** Classifies the functions of a Go binary's main module as the program's own code. */
-export function goRule(info: GoBuildInfo): OriginRule {
+export function goRule(info: Pick<GoBuildInfo, 'path' | 'module'>): OriginRule {
   const module = info.module ?? /^(?:[^/]+\/){2}[^/]+/.exec(info.path ?? '')?.[0]
   return ({ name, layer }) => {
     const path = goPackage(name)

@@ -1,16 +1,15 @@
 /**
- * Derives a command's build from the manifest of its project. The build must work in a fresh checkout, and it must be harmless in
- * the user's own folder, where it runs before every measurement. Paths are relative to `root`, the folder of the manifest.
+ * Derives a command's build from the manifest of its project. The build must work in a view and in a plain checkout, and it must be
+ * harmless in the user's own folder, where it runs before every measurement. Paths are relative to `root`, the folder of the manifest.
  */
-import { existsSync, lstatSync, readdirSync } from 'node:fs'
+import { existsSync, lstatSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { shellWord } from '../../../analysis/formatting/shell-word.ts'
 import { parseJson } from '../../../analysis/readers/logs/fields.ts'
 import { commandWords } from '../../machine/command-words.ts'
-import { ElfFile } from '../../machine/elf-file.ts'
 import { isRegular } from '../../machine/files/read.ts'
 import { askGit } from '../../machine/git.ts'
-import { readGoBuildInfo } from '../../machine/go-build-info.ts'
+import { jsonObject } from '../../machine/json-object.ts'
 import { isNamedNode, isNodeExecutable } from '../../machine/node-executable.ts'
 import { withoutShell } from '../command-line.ts'
 import { programName } from '../program-name.ts'
@@ -18,10 +17,14 @@ import { isFolder } from '../project-folder.ts'
 import { interpreterOf } from '../shebang.ts'
 import { defaultBinary, packageName, readCargoManifest, tableOf } from './cargo-manifest.ts'
 import { readManifest } from './checkout.ts'
+import { configuredBuild } from './configured-build.ts'
+import { goBuild } from './go-build.ts'
+import { gradleBuild, mavenBuild } from './jvm-build.ts'
+import { launcherBuild } from './launcher-build.ts'
 import { commandsOfScript, isShellFile } from './start-script.ts'
 
-/** A shell command, and the absolute paths of the program that it makes. */
-type Derived = { readonly build: string; readonly files: readonly string[] }
+/** The absolute paths of a program, and the shell command that makes it. */
+type Derived = { readonly build: string | undefined; readonly files: readonly string[] }
 
 const NODE_PROGRAM = /^(?:node(?:js)?|npm|npx|pnpm|yarn|tsx|ts-node)$|\.[cm]?[jt]s$/
 /** As in `target/release/NAME`, with an optional target triple, and `examples/` before the name. */
@@ -38,10 +41,6 @@ const INSTALLERS = [
 const WITHOUT_LOCK_FILE = { tool: 'npm', install: 'npm install --no-package-lock' }
 const PACKAGE_LISTS = ['dependencies', 'devDependencies', 'optionalDependencies', 'workspaces']
 const MAKEFILES = ['GNUmakefile', 'makefile', 'Makefile']
-const GO_DEPTH_MAX = 4
-const NOT_GO_SOURCE = /^[._]|^(?:vendor|testdata|node_modules)$/
-/** The usual tags of a generator or a build script, which an ordinary build leaves out. */
-const GO_TOOL_FILE = /^\/\/(?:go:build| \+build) (?:ignore|mage|tools|generate)\b/m
 /** The options of `cargo run` that change nothing but the profile and the choice of the executable. */
 const CARGO_RUN =
   /^\s*cargo\s+run((?:\s+(?:-[rq]|--(?:release|quiet|locked)|--(?:bin|example)[ =][\w-]+))*)\s+(?:--\s+|(?!-))/
@@ -49,58 +48,124 @@ const CARGO_RUN =
 /** A start script that runs one of these builds its program by itself. */
 const COMPILING =
   /^(?:make|cmake|ninja|cargo|go|mvnw?|gradlew?|javac|rustc|zig|cc|c\+\+|gcc|g\+\+|clang(?:\+\+)?|tsc)$/
+const LAUNCHER = /^(?:np[mx]|pnpm|yarn|bun|deno|uvx?|poetry|pipenv|bundle|mix|(?:ba|da|z)?sh)$/
+const SCRIPT = /\.(?:[cm]?[jt]s|py|rb|p[lm]|php|lua|exs|java)$/
+const COMPUTED_NAME =
+  /^-?include |\$[({](?:MAKE|wildcard|notdir|patsubst|\w+:)|\bc?make |\.\/\.\.\.|^\S*%.*:/m
 const SCRIPTS_DEEP_MAX = 3
 
 /** A shell command for the working directory. Undefined if nothing has to be built, or if no manifest says how. */
 export function projectBuild(words: readonly string[]): string | undefined {
-  return derive(words, resolve())?.build
+  return derive(words, resolve()).build
 }
 
 /** Whether the command cannot start until the project has been built. */
 export function isUnbuilt(words: readonly string[]): boolean {
-  const { build, files = programFiles(words, resolve()) } = derive(words, resolve()) ?? {}
+  const { build, files } = derive(words, resolve())
   const lacksPackages = build?.includes('node_modules') && !existsSync('node_modules')
   return lacksPackages === true || files.some((file) => !existsSync(file))
 }
 
 /** The build of a start command that was given without one. A program that is in git, or is a script, runs as it is. */
-export async function buildOfCommand(command: string, folder: string): Promise<string | undefined> {
-  const derived = derive(commandWords(withoutShell(command, folder)), resolve(folder))
-  for (const file of derived?.files ?? []) {
+export async function buildOfCommand(start: string, folder: string): Promise<string | undefined> {
+  const builds: string[] = []
+  for (const words of commandsIn(start, folder)) {
+    const { build, files } = derive(words, resolve(folder))
+    const isNeeded = build !== undefined && (await outputAmong(files, folder)) !== undefined
+    const own = launcherBuild(words, resolve(folder)) ?? (isNeeded ? build : undefined)
+    if (own !== undefined) builds.push(own)
+  }
+  return inSequence(builds)
+}
+
+/**
+ * After an edit, a committed binary is out of date, and a plain checkout lacks the packages with which the last run started a
+ * script. So the command of that run is built although `buildOfCommand` would run its program as it is.
+ */
+export function buildOfTrackedProgram(start: string, folder: string): string | undefined {
+  const { dependencies } = jsonObject(readManifest(folder, 'package.json')) ?? {}
+  const builds = commandsIn(start, folder).flatMap((words) => {
+    const { build } = derive(words, resolve(folder))
+    // A rule may lack its prerequisites.
+    if (!build?.includes('node_modules')) return build?.replace(/(?<=^|&& )make\b/, 'make -B') ?? []
+    // A build script may make the committed script, with tools among the `devDependencies`.
+    const isNeeded = Object.keys(Object(dependencies)).length > 0 || build.includes(' run ')
+    return isNeeded && existsSync(join(folder, 'node_modules')) ? build : []
+  })
+  return inSequence(builds)
+}
+
+/** The absolute paths in `folder` that hold the program of a start command, also behind a shell script. */
+export function filesOfCommand(start: string, folder: string): string[] {
+  return commandsIn(start, folder).flatMap((words) => derive(words, resolve(folder)).files)
+}
+
+/** A program of the command that the author has built, and that no commit has. Relative to `folder`. */
+export async function ignoredProgram(start: string, folder: string): Promise<string | undefined> {
+  const files = filesOfCommand(start, folder).filter(
+    (path) => existsSync(path) && !isShellFile(path),
+  )
+  const output = await outputAmong(files, folder)
+  return output && relative(folder, output)
+}
+
+/** A program of the command that is installed outside `folder`, and is neither an interpreter nor a launcher. */
+export function installedProgram(start: string, folder: string): string | undefined {
+  const [words = []] = commandsIn(start, folder)
+  const [file, ...more] = launchWords(words).filter((word) => word !== 'env')
+  const hasOwnFile = words.some(
+    (word) => isRegular(resolve(folder, word)) && isInside(resolve(folder), resolve(folder, word)),
+  )
+  return more.length > 0 || hasOwnFile || LAUNCHER.test(basename(file ?? '')) ? undefined : file
+}
+
+/** A subject may have several commands, one on each line. */
+function commandsIn(start: string, folder: string): string[][] {
+  return start.split('\n').map((line) => commandWords(withoutShell(line, folder)))
+}
+
+function inSequence(builds: readonly string[]): string | undefined {
+  const [first, ...others] = new Set(builds)
+  return others.length === 0 ? first : [first, ...others].map((one) => `(${one})`).join(' && ')
+}
+
+async function outputAmong(files: readonly string[], folder: string): Promise<string | undefined> {
+  for (const file of files) {
     // Only an ignored script is presumed to be generated.
-    const isScript = /\.[cm]?[jt]s$/.test(file) || interpreterOf(file) !== undefined
-    const isOutput = isScript
-      ? (await askGit(folder, ['check-ignore', '--quiet', '--', file])).ok
-      : (await askGit(folder, ['ls-files', '--', file])).text === ''
-    if (isOutput) return derived?.build
+    const isScript = SCRIPT.test(file) || interpreterOf(file) !== undefined
+    const isIgnored = async () => (await askGit(folder, ['check-ignore', '--quiet', '--', file])).ok
+    const isUntracked = async () => (await askGit(folder, ['ls-files', '--', file])).text === ''
+    if (await (isScript ? isIgnored() : isUntracked())) return file
   }
   return undefined
 }
 
-function derive(words: readonly string[], root: string, depth = 0): Derived | undefined {
+function derive(words: readonly string[], root: string, depth = 0): Derived {
   const files = programFiles(words, root).map((path) => resolve(root, path))
   const build = manifestBuild(words, root)
-  if (build !== undefined) return { build, files }
   const script = launchWords(words)
     .map((word) => resolve(root, word))
     .findLast((path) => isInside(root, path) && isShellFile(path))
-  return script && depth < SCRIPTS_DEEP_MAX ? behindScript(script, root, depth) : undefined
+  const mayFollow = build === undefined && script !== undefined && depth < SCRIPTS_DEEP_MAX
+  return (mayFollow && behindScript(script, root, depth)) || { build, files }
 }
 
 /** The build of the last program that the script starts, from a manifest in `root` or beside the script. */
 function behindScript(script: string, root: string, depth: number): Derived | undefined {
   const commands = commandsOfScript(script, root)
   if (commands.some(({ words }) => COMPILING.test(basename(words[0] ?? '')))) return undefined
+  let unbuilt: Derived | undefined
   for (const { cwd, words } of commands.toReversed()) {
     for (const home of new Set([dirname(script), root])) {
       const moved = words.map((word) => movedPaths(word, cwd, home))
       const derived = derive(moved, home, depth + 1)
-      if (derived === undefined) continue
+      if (derived.files.some(existsSync)) unbuilt ??= derived
+      if (derived.build === undefined) continue
       const change = home === root ? '' : `cd ${shellWord(relative(root, home))} && `
       return { ...derived, build: change + derived.build }
     }
   }
-  return undefined
+  return unbuilt
 }
 
 /** A word in which the paths start at `to` instead of `from`. It may be a class path. */
@@ -117,8 +182,12 @@ function movedPaths(word: string, from: string, to: string): string {
 function manifestBuild(words: readonly string[], root: string): string | undefined {
   const names = launchWords(words).map((word) => basename(word))
   const files = programFiles(words, root)
-  if (names.includes('java'))
-    return files.length > 0 ? (mavenBuild(words, root) ?? makeBuild(root)) : undefined
+  const text = words.join(' ')
+  if (names.includes('java') && files.length === 0) return undefined
+  if (names.includes('java')) {
+    const ofGradle = /\bbuild\//.test(text) ? gradleBuild(text, root) : undefined
+    return ofGradle ?? mavenBuild(text, root) ?? makeBuild(root)
+  }
   const [executable] = files
   const isForNode = (word: string): boolean => NODE_PROGRAM.test(basename(word)) && !isOwnNode(word)
   if (launchWords(words).some(isForNode) || files.some((path) => isNodeScript(resolve(root, path))))
@@ -126,8 +195,14 @@ function manifestBuild(words: readonly string[], root: string): string | undefin
   const hasInterpreter = names.filter((name) => name !== 'env').length > 1
   if (executable === undefined || hasInterpreter) return undefined
   const path = resolve(root, executable)
+  if (/\bbuild\/install\//.test(path)) return gradleBuild(path, root)
   if (interpreterOf(path) !== undefined || isShellFile(path)) return scriptBuild(executable, root)
-  return cargoBuild(executable, root) ?? goBuild(executable, root) ?? makeBuild(root, executable)
+  return (
+    configuredBuild(executable, root) ??
+    cargoBuild(executable, root) ??
+    goBuild(executable, root) ??
+    makeBuild(root, executable)
+  )
 }
 
 /** The same command with the executable in place of `cargo run`. Undefined for other commands, and if that is unknown. */
@@ -163,7 +238,14 @@ function programFiles(words: readonly string[], root: string): string[] {
     .filter((path) => /\/|\.(?:jar|[cm]?[jt]s)$/.test(path) || isFolder(resolve(root, path)))
     .map((path) => path.replace(JARS_OF_TARGET, ''))
     .filter((path) => !/[*=$]/.test(path) && isInside(root, resolve(root, path)))
-    .filter((path) => !path.includes('node_modules/'))
+    .filter(
+      (path) => !path.includes('node_modules/') && !isOfVirtualEnvironment(resolve(root, path)),
+    )
+}
+
+/** Its interpreter, or a script that pip has written, is no output of the project's build. */
+export function isOfVirtualEnvironment(path: string): boolean {
+  return ['pyvenv.cfg', 'conda-meta'].some((name) => existsSync(join(path, '../..', name)))
 }
 
 function isInside(root: string, path: string): boolean {
@@ -239,58 +321,13 @@ function isInOtherMember(crate: string, name: string): boolean {
   return hasDefaults || (packageName(manifest) ?? name) !== name
 }
 
-/** The main package is the one that the executable was built from, or else the one named like it, the only one, or the module's root. */
-function goBuild(executable: string, root: string): string | undefined {
-  if (!existsSync(join(root, 'go.mod'))) return undefined
-  const name = basename(executable)
-  const mains = goFolders(root, GO_DEPTH_MAX)
-    .filter(isMainPackage)
-    .map((folder) => relative(root, folder) || '.')
-  const builtFrom = goPackageOf(resolve(root, executable))
-  const main =
-    mains.find((folder) => folder === builtFrom) ??
-    mains.find((folder) => basename(folder) === name) ??
-    mains.find((folder) => folder === dirname(nameIn(root, executable))) ??
-    (mains.length === 1 || mains[0] === '.' ? mains[0] : undefined)
-  if (main === undefined) return undefined
-  return `go build -o ${shellWord(executable)} ${shellWord(main === '.' ? main : `./${main}`)}`
-}
-
-/** The folder of an executable's main package within its module, from the build information that Go embeds. */
-function goPackageOf(executable: string): string | undefined {
-  using elf = ElfFile.open(executable)
-  if (elf === undefined) return undefined
-  const { path, module } = readGoBuildInfo(elf)
-  return path && module && (relative(module, path) || '.')
-}
-
-/** The folder and those below it that can hold a package of its module. */
-function goFolders(folder: string, depth: number): string[] {
-  const children = (depth === 0 ? [] : entriesOf(folder))
-    .filter((name) => !NOT_GO_SOURCE.test(name))
-    .map((name) => join(folder, name))
-    .filter((path) => isFolder(path) && !existsSync(join(path, 'go.mod')))
-  return [folder, ...children.flatMap((child) => goFolders(child, depth - 1))]
-}
-
-function isMainPackage(folder: string): boolean {
-  return entriesOf(folder)
-    .filter((name) => name.endsWith('.go') && !name.endsWith('_test.go'))
-    .map((name) => readManifest(folder, name))
-    .some((source) => /^package main\b/m.test(source) && !GO_TOOL_FILE.test(source))
-}
-
-/** `package` alone does not fill the folder of dependencies that a class path may name. */
-function mavenBuild(words: readonly string[], root: string): string | undefined {
-  if (!existsSync(join(root, 'pom.xml'))) return undefined
-  const needsCopies = words.some((word) => word.includes('target/dependency/'))
-  const goals = needsCopies ? 'package dependency:copy-dependencies' : 'package'
-  return `${existsSync(join(root, 'mvnw')) ? './mvnw' : 'mvn'} --batch-mode --quiet -DskipTests ${goals}`
-}
-
 /** The default goal may only print help, so a more specific one is preferred. */
 function makeBuild(root: string, executable?: string): string | undefined {
   if (makefileIn(root) === undefined) return undefined
+  // A Makefile that cannot come by the program's name is for something else, such as images or tests.
+  const text = readManifest(root, makefileIn(root) ?? '')
+  if (executable !== undefined && !text.includes(basename(executable)) && !COMPUTED_NAME.test(text))
+    return undefined
   const goals = makeGoals(root)
   const wanted = executable === undefined ? ['build'] : [nameIn(root, executable), 'build']
   const defaultGoal = goals.find((one) => !one.startsWith('.'))
@@ -312,13 +349,4 @@ function makeGoals(root: string): string[] {
 
 function isNodeScript(path: string): boolean {
   return NODE_PROGRAM.test(basename(interpreterOf(path)?.[0] ?? ''))
-}
-
-function entriesOf(folder: string): string[] {
-  try {
-    return readdirSync(folder)
-  } catch {
-    // It is no folder, or is closed to this user, like the data folder of a container.
-    return []
-  }
 }

@@ -3,13 +3,16 @@ import assert from 'node:assert/strict'
 import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import {
-  buildOfTrackedProgram,
-  describeCommands,
-  lastRunFor,
-} from '../../../harness/compare/own-project.ts'
+import { describeCommands, lastRunFor } from '../../../harness/compare/own-project.ts'
 import { performCompare } from '../../../harness/compare/perform-compare.ts'
 import { keepLastCommand, lastCommand } from '../../../harness/machine/last-command.ts'
+import {
+  compareNeeds,
+  placeOfCommand,
+  rememberBuild,
+  rememberedBuild,
+} from '../../../harness/subjects/building/build-of-run.ts'
+import { buildOfTrackedProgram } from '../../../harness/subjects/building/project-build.ts'
 import { emptyCache } from '../../support/empty-cache.ts'
 import { session } from '../../support/experiment-kinds.ts'
 import { gitSandbox } from '../../support/git-sandbox.ts'
@@ -51,6 +54,14 @@ test('a bare comparison of a new file starts the last command, and flags come fi
       { start: own, build: undefined, isPrinted: false },
     ],
   )
+  assert.equal((await projectOf({ measure: true })).build, 'true')
+  mkdirSync('deep')
+  process.chdir('deep')
+  assert.deepEqual(await projectOf({ measure: true }), {
+    start: COMMAND,
+    build: 'true',
+    isPrinted: true,
+  })
 })
 
 test("a bare comparison has the last run's cluster, and flags come first", async () => {
@@ -85,7 +96,7 @@ test('a script gets the packages that the last run had, and no others', async ()
   await using _sandbox = await project()
   const manifest = (list) => writeFileSync('package.json', `{"${list}":{"pino":"4"}}`)
   const builds = (...starts) =>
-    Promise.all(starts.map((one) => buildOfTrackedProgram(`${one} {port}`)))
+    Promise.all(starts.map((one) => buildOfTrackedProgram(`${one} {port}`, '.')))
   manifest('dependencies')
   assert.deepEqual(await builds('node index.js'), [undefined])
   mkdirSync('node_modules')
@@ -101,13 +112,51 @@ test('a script gets the packages that the last run had, and no others', async ()
   assert.deepEqual(await builds('node dist/index.js'), [`${install} && npm run build`])
 })
 
-test('a committed binary is built again, and one that is not in git needs no help', async () => {
+test('a committed binary is built again only for the last run, also from a subfolder', async () => {
+  const start = './node {port}'
   await using sandbox = await project()
-  writeFileSync('Makefile', 'node: node.c\n')
-  writeFileSync('node', '\x7fELF')
-  assert.equal(await buildOfTrackedProgram('./node {port}'), undefined)
+  sandbox.sh("echo 'node: node.c' >Makefile; printf '\\177ELF' >node; mkdir src", 'one')
+  assert.equal((await placeOfCommand(start, '.')).build, 'make node')
   sandbox.sh('git add node', 'one')
-  assert.equal(await buildOfTrackedProgram('./node {port}'), 'make -B node')
+  assert.equal((await placeOfCommand(start, '.')).build, undefined)
+  await keepLastCommand('.', start)
+  assert.deepEqual(await placeOfCommand(start, 'src'), {
+    place: process.cwd(),
+    build: 'make -B node',
+  })
+})
+
+test('a build is remembered for its program, and never with credentials', async () => {
+  await using _sandbox = await project()
+  await rememberBuild('.', './fast {port}', 'make fast')
+  assert.equal(await rememberedBuild('.', './fast -v {address}'), 'make fast')
+  assert.equal(await rememberedBuild('.', './slow {port}'), undefined)
+  await rememberBuild('.', './fast {port}', 'make --password xHunter2-long')
+  assert.equal(await rememberedBuild('.', './fast {port}'), undefined)
+})
+
+test('run knows what a bare comparison would lack', async () => {
+  await using sandbox = await project()
+  sandbox.sh(
+    `printf '\\177ELF' >member; echo 'exec ./member' >start.sh; touch a.py
+    mkdir -p new .venv/bin; touch .venv/pyvenv.cfg .venv/bin/python`,
+    'one',
+  )
+  const needs = {
+    './member {port}': 'build',
+    'sh start.sh {port}': 'build',
+    'serf agent -bind {address}': 'build',
+    '.venv/bin/python a.py {port}': undefined,
+    'python3 -m gossip {port}': undefined,
+    'cargo run -- {port}': undefined,
+    'python3 a.py --password xHunter2-long {port}': 'start',
+  }
+  for (const [start, need] of Object.entries(needs))
+    assert.equal(await compareNeeds('.', start), need, start)
+  for (const folder of ['new', sandbox.path])
+    assert.equal(await compareNeeds(folder, 'python3 a.py'), 'commit')
+  await rememberBuild('.', './member {port}', 'cc -o member a.c')
+  assert.equal(await compareNeeds('.', './member {port}'), undefined)
 })
 
 test('the last command is for commits that have no adapter, and for no other side', async () => {

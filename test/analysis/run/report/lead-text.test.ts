@@ -94,6 +94,14 @@ test('only a program that the user can edit gets compare as its next command', (
   assert.equal(stepOf({ sources: undefined }), undefined)
 })
 
+test('the next command has what a bare compare would lack', () => {
+  const stepOf = (compareNeeds) =>
+    nextStep({ typicalRoundTrip: typicalOf({}, {}, {}), compareNeeds })?.text
+  assert.match(stepOf('build'), /swimbench compare --build /)
+  assert.match(stepOf('start'), /swimbench compare --start /)
+  assert.doesNotMatch(stepOf('commit'), /: swimbench compare/)
+})
+
 test('a run without an RTT leads to flamegraph, unless the machine was the cause', () => {
   const stepOf = (loopback) =>
     nextStep({ rtt: null, rttWithheld: 'no pairs', faults: [], measuredUnder: { loopback } })?.text

@@ -4,6 +4,7 @@ import { dirname } from 'node:path'
 import { test } from 'node:test'
 import { commandWords } from '../../../../harness/machine/command-words.ts'
 import {
+  buildOfCommand,
   isUnbuilt,
   projectBuild,
   withoutCargoRun,
@@ -17,9 +18,14 @@ async function inProject(files, action) {
   try {
     for (const [path, text] of Object.entries(files)) {
       mkdirSync(dirname(path), { recursive: true })
-      writeFileSync(path, text)
+      writeFileSync(
+        path,
+        text
+          .replaceAll(/(?<!\$)ROOT\//g, `${process.cwd()}/`)
+          .replace('"ROOT"', `"${process.cwd()}"`),
+      )
     }
-    return action()
+    return await action()
   } finally {
     process.chdir(start)
   }
@@ -28,7 +34,9 @@ async function inProject(files, action) {
 const wordsOf = (command) => commandWords(`${command} {address} {seeds}`)
 const PACKAGE = { 'package.json': '{"dependencies":{"a":"1"},"scripts":{"build":"tsc"}}' }
 const MAIN = 'package main\n'
-const MAVEN = 'mvn --batch-mode --quiet -DskipTests package'
+const MAVEN =
+  'mvn --batch-mode --quiet -DskipTests -Dmaven.javadoc.skip -Dmaven.source.skip package'
+const COMPILE = 'mvn --batch-mode --quiet compile'
 
 const BUILDS = [
   [
@@ -46,7 +54,61 @@ const BUILDS = [
     { 'Cargo.toml': '[package]\nname = "library"\n[workspace]\nmembers = ["member"]\n' },
     'cargo build --workspace --release --bin member',
   ],
-  ['./build/member', { Makefile: 'deploy: all\nall: $(PROGRAM)\n' }, 'make all'],
+  ['./build/member', { Makefile: 'NAME = member\ndeploy: all\nall: $(NAME)\n' }, 'make all'],
+  ['./member', { Makefile: 'build:\n\tdocker build .\n' }, undefined],
+  ['./member', { 'lib/go.mod': '', 'lib/tool/main.go': MAIN, Makefile: 'member:' }, 'make member'],
+  [
+    'server/bin/a',
+    {
+      'server/go.mod': '',
+      'server/cmd/a/main.go': MAIN,
+      'tools/go.mod': '',
+      'tools/a/main.go': MAIN,
+    },
+    'cd server && go build -o ./bin/a ./cmd/a',
+  ],
+  [
+    'java -jar target/a.jar',
+    { 'pom.xml': '<artifactId>maven-assembly-plugin</artifactId>' },
+    `${MAVEN} assembly:single`,
+  ],
+  [
+    'java -cp build/classes/java/main A',
+    { 'build.gradle': '' },
+    'gradle --no-daemon --quiet classes',
+  ],
+  [
+    'java -jar app/build/libs/a-all.jar',
+    { 'settings.gradle.kts': '', gradlew: '' },
+    './gradlew --no-daemon --quiet shadowJar',
+  ],
+  ['build/install/a/bin/a', { 'build.gradle': '' }, 'gradle --no-daemon --quiet installDist'],
+  [
+    'out/bin/a',
+    {
+      Makefile: 'a:',
+      'out/CMakeCache.txt':
+        'CMAKE_BUILD_TYPE:STRING=Release\nCMAKE_HOME_DIRECTORY:INTERNAL=ROOT/src\nCMAKE_CACHEFILE_DIR:INTERNAL=ROOT/out',
+    },
+    'cmake -S src -B out -DCMAKE_BUILD_TYPE=Release && cmake --build out',
+  ],
+  [
+    'copied/a',
+    {
+      'copied/CMakeCache.txt':
+        'CMAKE_HOME_DIRECTORY:INTERNAL=/other\nCMAKE_CACHEFILE_DIR:INTERNAL=/other/copied',
+    },
+    undefined,
+  ],
+  [
+    'out/a',
+    {
+      'out/meson-info/meson-info.json': '{"directories": {"source": "ROOT", "build": "ROOT/out"}}',
+      'out/meson-private/cmd_line.txt': '[options]\nbuildtype = release\n\n[properties]\n',
+    },
+    '(test -d out || meson setup -Dbuildtype=release out .) && meson compile -C out',
+  ],
+  ['.venv/bin/gossip', { '.venv/pyvenv.cfg': '', Makefile: 'gossip:' }, undefined],
   ['node out/member.js', { Makefile: 'out/member.js: member.ts\n' }, 'make out/member.js'],
   [
     'node dist/member.js',
@@ -85,13 +147,13 @@ const BUILDS = [
   [
     'java -cp target/classes:target/dependency/* a.Main',
     { 'pom.xml': '' },
-    `${MAVEN} dependency:copy-dependencies`,
+    `${COMPILE} dependency:copy-dependencies`,
   ],
   ['java -jar target/a.jar', { 'pom.xml': '', ...PACKAGE }, MAVEN],
   [
     'java -cp /opt/b.jar:target/classes Main',
     { 'pom.xml': '', mvnw: '' },
-    `./mvnw${MAVEN.slice(3)}`,
+    `./mvnw${COMPILE.slice(3)}`,
   ],
   ['./member', { Makefile: 'all: member\n', ...PACKAGE }, 'make'],
   ['./bin/member', { Makefile: 'help:\nbuild:\nbin/member: a.c\n' }, 'make bin/member'],
@@ -147,6 +209,24 @@ for (const [command, files, build] of BUILDS) {
     assert.equal(await inProject(files, () => projectBuild(wordsOf(command))), build)
   })
 }
+
+test('a command that builds as it starts gets that build first, and each line of a subject its own', async () => {
+  const builds = {
+    'cargo run -r -F fast --bin a -- -p {port}': 'cargo build -r -F fast --bin a',
+    "RUSTFLAGS='-C lto' PORT={port} cargo +nightly run {seed}":
+      "RUSTFLAGS='-C lto' cargo +nightly build",
+    'go run -tags audit ./cmd/a -port {port}': 'go build -tags audit -o /dev/null ./cmd/a',
+    'go run a.go b.go {port}': 'go build -o /dev/null a.go b.go',
+    'go run example.org/a@v1 {port}': undefined,
+    'mvn -o -pl node exec:java -Dexec.args={port}': 'mvn --batch-mode --quiet -o -pl node compile',
+    'cargo run -- init\ncargo run -- join {seed}': 'cargo build',
+    'cargo run --bin a\ncargo run --bin b': '(cargo build --bin a) && (cargo build --bin b)',
+  }
+  await inProject({ 'pom.xml': '' }, async () => {
+    for (const [start, build] of Object.entries(builds))
+      assert.equal(await buildOfCommand(start, '.'), build, start)
+  })
+})
 
 test('the usual ways in which a script finds and starts its program all lead to the build', async () => {
   const scripts = [

@@ -1,0 +1,240 @@
+/** Each side is a view of the author's folder: it has their ignored files and their paths, and nothing leaks in or out. */
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { after, describe, type TestContext, test } from 'node:test'
+import { findingsOfCommits } from '../../analysis/metrics/commit-settings.ts'
+import { findProgram, startCommand } from '../../harness/machine/command.ts'
+import { perf } from '../../harness/profiles/perf/perf.ts'
+import { keepMeasuredProgram } from '../../harness/subjects/building/measured-program.ts'
+import { tuneWorker } from '../runner/worker-tuning.ts'
+import { networkMissing } from '../support/network-missing.ts'
+import { commit, sh, shInSide, workshop, write } from '../support/project-workshop.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
+
+const skip = await networkMissing()
+const tuning = await tuneWorker()
+after(() => tuning[Symbol.asyncDispose]())
+
+const START = './member {address} {seeds}'
+/** Git renews the time of an object that it would have written. */
+const STATE =
+  'find . -path ./.git/objects -prune -o -printf "%p %m %s %T@ %l\\n" | sort; find . -type f -exec cksum {} +'
+const inEach = (trees: string[], command: string): Promise<string[]> =>
+  Promise.all(trees.map((tree) => shInSide(tree, command)))
+const member = (word: string, audit = 'quick'): string => `#include <stdio.h>
+int main(int count, char **args) {
+#ifdef AUDIT
+  fputs("${audit}", stderr);
+#endif
+  if (count == 1) return puts("${word}") < 0;
+  puts("{\\"event\\":\\"ready\\",\\"contract\\":1}"), fflush(stdout);
+  while (getchar() != EOF);
+}`
+
+describe('a view', { skip }, () => {
+  test("has the commit's files, the author's ignored ones and their path, and takes all writes", async (t) => {
+    const { root, pair } = await workshop(t, 'cat word local.conf >out; rm -r cache')
+    commit(root, { word: 'old', gone: '', '.gitignore': '*.conf\nout\ncache' })
+    write(root, { word: 'new', 'added/file': '', 'local.conf': '!', out: 'own', 'cache/a': '' })
+    write(root, { 'venv/pyvenv.cfg': '' })
+    sh(root, 'rm gone')
+    const before = sh(root, STATE)
+    const trees = await pair()
+    await shInSide(trees[0] ?? '', 'touch state')
+    assert.deepEqual(await inEach(trees, `echo $(pwd -P) $(cat ${root}/out) $(ls)`), [
+      `${root} old! gone local.conf out state venv word`,
+      `${root} new! added local.conf out venv word`,
+    ])
+    assert.deepEqual(await inEach(trees, 'git show HEAD:word; git tag mine'), ['old', 'new'])
+    assert.equal(sh(root, STATE), before)
+    assert.equal(readFileSync('/proc/self/mountinfo', 'utf8').includes(root), false)
+  })
+
+  test('does not write through a link to the output folder', async (t) => {
+    const { path, root, pair } = await workshop(t, 'mkdir -p build; cp word build')
+    commit(root, { word: 'old', '.gitignore': 'build' })
+    write(path, { 'elsewhere/word': 'own', 'project/word': 'new' })
+    sh(root, 'ln -s ../elsewhere build')
+    assert.deepEqual(await inEach(await pair(), 'cat build/word'), ['old', 'new'])
+    assert.equal(sh(root, 'cat build/word'), 'own')
+  })
+
+  test('leaves out what the author edits, adds and builds meanwhile', async (t) => {
+    const wait = 'touch $PLACE/began; until test -e $PLACE/done; do sleep 0.02; done'
+    const { path, root, pair } = await workshop(t, `${wait}; make -s`)
+    process.env['PLACE'] = path
+    const makefile = 'all: a.o\n\tcat a.o *.c >out\na.o: a.c\n\tcp a.c a.o\n'
+    commit(root, { 'a.c': 'old', Makefile: makefile, '.gitignore': '*.o\nout' })
+    write(root, { 'a.c': 'new' })
+    using _author = setInterval(() => {
+      if (existsSync(join(path, 'began')) && !existsSync(join(path, 'done')))
+        sh(root, 'echo later | tee a.c >b.c; make -s; touch ../done')
+    }, 20)
+    assert.deepEqual(await inEach(await pair(), 'cat out'), ['oldold', 'newnew'])
+  })
+
+  test("builds its own program although the build would keep the author's", async (t) => {
+    const { root, pair } = await workshop(t, 'test -x member || cc -o member member.c', START)
+    commit(root, { 'member.c': member('old'), '.gitignore': 'member' })
+    write(root, { 'member.c': member('new') })
+    sh(root, 'cc -o member member.c')
+    assert.deepEqual(await inEach(await pair(), './member'), ['old', 'new'])
+  })
+
+  test('has the submodules that the author has, and fetches no other', async (t) => {
+    const { path, root, pair, notes } = await workshop(t, 'true')
+    for (const name of ['used', 'unused', 'project']) commit(join(path, name), { word: 'old' })
+    sh(
+      root,
+      'for m in used unused; do git -c protocol.file.allow=always submodule -q add ../$m; done',
+    )
+    commit(root, {})
+    sh(root, 'git submodule -q deinit unused; rm -rf .git/modules/unused ../unused; touch used/new')
+    assert.deepEqual(await inEach(await pair(), 'echo $(ls -m used) $(ls unused)'), [
+      'word',
+      'new, word',
+    ])
+    assert.doesNotMatch(notes.join('\n'), /fetched/)
+  })
+
+  test('gives way to plain checkouts if the build fails in it, or would leave it', async (t) => {
+    for (const build of [
+      'mkdir build && cp word build',
+      'mkdir -p build; cp word build; : docker run',
+    ]) {
+      const { root, pair, notes } = await workshop(t, build)
+      commit(root, { word: 'old', '.gitignore': 'build' })
+      write(root, { word: 'new', 'build/own': '' })
+      assert.deepEqual(await inEach(await pair(), 'cat build/*; test ! -e build/own || ls'), [
+        'old',
+        'new',
+      ])
+      assert.equal(notes.filter((note) => note.includes('plain checkout')).length, 1)
+    }
+  })
+
+  test("gives perf each side's own symbols", { skip: !findProgram('perf') }, async (t) => {
+    const { root, path, pair } = await workshop(t, 'cc -o member member.c')
+    const spinning = (name: string) => ({
+      'member.c':
+        `void ${name}(void) { for (;;); }\nint main(void) { puts(""), fflush(0), ${name}(); }`.replace(
+          /^/,
+          '#include <stdio.h>\n',
+        ),
+    })
+    commit(root, { ...spinning('of_author'), '.gitignore': 'member' })
+    sh(root, 'cc -o member member.c')
+    commit(root, spinning('of_base'))
+    write(root, spinning('of_candidate'))
+    await using members = new AsyncDisposableStack()
+    const pids: number[] = []
+    for (const cwd of await pair()) {
+      const started = members.use(await startCommand('./member', [], { cwd }))
+      await started.lines().next()
+      pids.push(started.pid)
+    }
+    const memberPids = () => pids.map((pid) => [pid])
+    const target = { pid: pids[0], memberPids, isAlive: () => false }
+    const options = { frequencyHz: 999, isOffCpu: false, folder: path, signal: t.signal }
+    await using watch = await perf.watch(target, options)
+    const ticks = (pid: number) => Number(readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ')[13])
+    const before = pids.map(ticks)
+    while (pids.some((pid, at) => ticks(pid) < (before[at] ?? 0) + 5))
+      await new Promise((done) => setTimeout(done, 20))
+    await watch.halt()
+    await members.disposeAsync()
+    const names = (await watch.stop()).profiles.flatMap(({ frames }) =>
+      frames.map(({ name }) => name),
+    )
+    assert.deepEqual([...new Set(names.filter((name) => name.startsWith('of_')))].sort(), [
+      'of_base',
+      'of_candidate',
+    ])
+  })
+
+  test('takes an ordinary user into their network too, and rm -r removes its layer', {
+    skip: process.getuid?.() !== 0,
+  }, async () => {
+    await using folder = await temporaryFolder()
+    const module = (name: string): string => import.meta.resolve(`../../harness/machine/${name}.ts`)
+    write(folder.path, {
+      'own/ignored': 'seen',
+      'build/tree/file': '',
+      'user.mjs': `import { runCommand, startCommand } from '${module('command')}'
+        import { inNetworkOfProcess, withOwnNetworks } from '${module('namespaces')}'
+        import { openView } from '${module('views/open-view')}'
+        const top = import.meta.dirname
+        process.setgroups([]), process.setgid(54321), process.setuid(54321)
+        // A change of user hides this process's descriptors from its children.
+        koffi.load(null).func('int prctl(int, long)')(4, 1)
+        await openView(top + '/own', top + '/build/tree', [])
+        const network = withOwnNetworks(false, ['unshare', '--net', 'sh', '-c', 'echo; exec cat'])
+        await using holder = await startCommand(network.file, network.args, { stdin: 'pipe' })
+        await holder.lines().next()
+        const { file, args } = inNetworkOfProcess(holder.pid, true, ['sh', '-c', 'cat ignored; rm ignored; id -u'])
+        const { stdout, stderr } = await runCommand(file, args, { cwd: top + '/build/tree' })
+        console.log(stdout + stderr + (await runCommand('rm', ['-r', top + '/build'])).exit.code)`.replace(
+        /^/,
+        `import koffi from '${import.meta.resolve('koffi')}'\n`,
+      ),
+    })
+    sh(folder.path, 'chown -R 54321:54321 .')
+    assert.equal(
+      execFileSync(process.execPath, ['user.mjs'], { cwd: folder.path, encoding: 'utf8' }),
+      'seen54321\n0\n',
+    )
+    assert.equal(sh(folder.path, 'ls own'), 'ignored')
+  })
+})
+
+describe('a derived build', { skip }, () => {
+  const STARTED = { open: undefined }
+  /** The author has built with these flags, and has run their program. */
+  async function measured(t: TestContext, flags: string, build?: string) {
+    const shop = await workshop(t, build, START)
+    commit(shop.root, {
+      'member.c': member('old'),
+      Makefile: 'member: member.c\n',
+      '.gitignore': 'member',
+    })
+    sh(shop.root, `make -s CFLAGS=${flags}`)
+    await keepMeasuredProgram(shop.root, START)
+    const codesAfter = async (source: string): Promise<string[]> => {
+      write(shop.root, { 'member.c': source })
+      const { base, candidate } = await shop.sides('HEAD', STARTED)
+      return findingsOfCommits(base.executed, candidate.executed).map(({ code }) => code)
+    }
+    return { ...shop, codesAfter }
+  }
+
+  test("is trusted if it gives the author's program, and names a variable that has changed", async (t) => {
+    const { path, codesAfter } = await measured(t, '')
+    assert.deepEqual(await codesAfter(member('old', 'slow')), [])
+    process.env['LEVEL'] = 'made-up-value'
+    assert.deepEqual(await codesAfter(member('new')), ['other-variables'])
+    assert.deepEqual(await codesAfter(member('LEVEL')), ['other-program'])
+    await keepMeasuredProgram(join(path, 'project'), START)
+    assert.equal(sh(path, 'grep -rl made-up-value swimbench || true'), '')
+  })
+
+  test("passes no gate if it lacks a flag of the author's", async (t) => {
+    const { codesAfter, refuseViews } = await measured(t, '-DAUDIT')
+    assert.deepEqual(await codesAfter(member('new')), ['other-program'])
+    await assert.rejects(codesAfter(member('old', 'slow')), { suggestion: /--build/ })
+    refuseViews()
+    await assert.rejects(codesAfter(member('old', 'slow')), { suggestion: /--build/ })
+  })
+
+  test("is not checked once it is the author's word", async (t) => {
+    const { codesAfter } = await measured(t, '-DAUDIT', 'make member')
+    assert.deepEqual(await codesAfter(member('old', 'slow')), [])
+  })
+
+  test("is asked for where both sides would run the author's program", async (t) => {
+    const { root, codesAfter } = await measured(t, '')
+    sh(root, 'rm Makefile')
+    await assert.rejects(codesAfter(member('new')), { suggestion: /--build/ })
+  })
+})
