@@ -106,8 +106,11 @@ export default class Run extends LibraryCommand {
       valuesOf(failOnExit, flags).failOn,
     )
     // A command whose cluster did not form has thrown by now. Only commits can be built with it.
-    if (subject !== undefined && !isBuiltInName(subject) && checkoutAround('.') !== undefined)
+    if (subject !== undefined && !isBuiltInName(subject) && checkoutAround('.') !== undefined) {
       await keepLastCommand('.', subject, mergedInput)
+      const { keepMeasuredProgram } = await import('../../subjects/building/measured-program.ts')
+      await keepMeasuredProgram(process.cwd(), subject)
+    }
     return result
   }
 }

@@ -15,6 +15,7 @@ import { earlyDeathsRecorder } from './early-deaths.ts'
 import { hostsRecorder } from './hosts.ts'
 import { membersRecorder } from './members.ts'
 import { networkRecorder, restingObserver, timelineRecorder } from './network.ts'
+import { nextComparisonRecorder } from './next-comparison.ts'
 import { packetsRecorder } from './packets.ts'
 import { peersRecorder } from './peers.ts'
 import type { Recorder } from './recorder.ts'
@@ -89,6 +90,7 @@ export function recordersFor(run: Run): Recorder[] {
     partner && { end: () => partner.meet('measured') },
     cyclesRecorder(run, roundTrips?.log),
     roundTrips,
+    nextComparisonRecorder(run),
     viewsRecorder(run, packets),
     // Network conditions also apply during the warm-up, where they explain deaths.
     isReal && options.weather === undefined && earlyDeathsRecorder(run),
