@@ -109,8 +109,10 @@ describe('two commits of a project', { concurrency: 2 }, () => {
       const files = adapter(['sh', 'run.sh'], `${COMPILE} && ${install} ${shop.bin}/mine`)
       shop.commit({ ...FAST, ...files, 'run.sh': `exec ${shop.bin}/mine "$@"` })
       shop.commit(SLOW)
-      await assert.rejects(shop.relate(), /one side replaces \S+(mine|member),/)
-      await assert.rejects(shop.relate(), /one side replaces/)
+      // In a view, such a link leads each side to its own program.
+      const options = install.startsWith('ln') ? PLAIN : {}
+      await assert.rejects(shop.relate(options), /one side replaces \S+(mine|member),/)
+      await assert.rejects(shop.relate(options), /one side replaces/)
     })
   }
 

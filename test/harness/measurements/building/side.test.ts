@@ -78,7 +78,7 @@ async function workshop() {
 describe('a commit of a project without built-in support', () => {
   test('is started once to find its files, unless it is opened as a simulator', async () => {
     await using shop = await workshop()
-    const mark = join(shop.repository.path, 'started')
+    const mark = join(shop.repository.path, '../started')
     const commands = { build: `${BUILD} && echo 'touch "${mark}"' >> bin/member`, start: START }
     await shop.build('main', commands, '', { open: openSubject })
     assert.equal(existsSync(mark), false)
