@@ -5,14 +5,13 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync, lstatSync } from 'node:fs'
 import { realpath } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { shortList } from '../../../analysis/metrics/commit-settings.ts'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
 import { removeUnlessUsed, useEntry } from '../../machine/files/cache-use.ts'
 import { bypassTo, writeInView } from '../../machine/files/layer.ts'
 import { isRegular, readText } from '../../machine/files/read.ts'
 import { removeFolder } from '../../machine/files/write.ts'
-import { namesIn } from '../../machine/process-info.ts'
 import { foldersAbove } from '../../machine/tool-folders.ts'
 import { variablesOf } from '../../machine/variables.ts'
 import { NoViewError } from '../../machine/views/open-view.ts'
@@ -20,7 +19,7 @@ import { viewAround } from '../../machine/views/view.ts'
 import { asksForChecks, buildScript } from '../../subjects/checked-build.ts'
 import { digestOf, type Fingerprint } from '../../subjects/fingerprint.ts'
 import { implementationNamed, isBuiltInName } from '../../subjects/registry.ts'
-import { cacheFolder, foldersOfBuild } from './build-cache.ts'
+import { cacheFolder, foldersOfBuild, listBuilds } from './build-cache.ts'
 import {
   type BuildOptions,
   type BuildSteps,
@@ -140,8 +139,7 @@ async function buildAnew(
   const cache = await realpath(building.cache ?? cacheFolder())
   const recipe = digestOf([project.build ?? [start, project.currentBuild], subfolder, variables])
   const prefix = `${revision.checkout}-${recipe}${isChecked(project) ? '-checked' : ''}-`
-  for (const name of namesIn(cache).filter((one) => one.startsWith(prefix)))
-    await removeUnlessUsed(join(cache, name)).catch(() => false)
+  await removeEarlierBuilds(cache, repository)
   const family: Family = families.get(keyOf(project)) ?? {
     obstacle: building.isRemote
       ? 'the members run on other hosts'
@@ -161,6 +159,14 @@ async function buildAnew(
     )
   }
   return built
+}
+
+/** No command reuses them. The name of a project's build has more than the commit. */
+async function removeEarlierBuilds(cache: string, repository: string): Promise<void> {
+  for (const { folder, mark } of await listBuilds(cache)) {
+    if (mark.repository === repository && basename(folder) !== mark.checkout)
+      await removeUnlessUsed(folder).catch(() => false)
+  }
 }
 
 /**
