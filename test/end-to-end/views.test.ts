@@ -76,8 +76,9 @@ describe('a view', { skip }, () => {
   })
 
   test("builds its own program although the build would keep the author's", async (t) => {
-    const { root, pair } = await workshop(t, 'test -x member || cc -o member member.c', START)
-    commit(root, { 'member.c': member('old'), '.gitignore': 'member' })
+    const { root, pair } = await workshop(t, 'make', START)
+    const Makefile = 'member:\n\tcc -o member member.c\n'
+    commit(root, { 'member.c': member('old'), Makefile, '.gitignore': 'member' })
     write(root, { 'member.c': member('new') })
     sh(root, 'cc -o member member.c')
     assert.deepEqual(await inEach(await pair(), './member'), ['old', 'new'])

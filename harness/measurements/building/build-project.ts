@@ -7,7 +7,7 @@ import { existsSync, lstatSync } from 'node:fs'
 import { realpath } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { shortList } from '../../../analysis/metrics/commit-settings.ts'
-import { CODE_FILE } from '../../../analysis/records/executed.ts'
+import { CODE_FILE, type ExecutedFile } from '../../../analysis/records/executed.ts'
 import { removeUnlessUsed, useEntry } from '../../machine/files/cache-use.ts'
 import { bypassTo, writeInView } from '../../machine/files/layer.ts'
 import { isRegular, readText } from '../../machine/files/read.ts'
@@ -31,8 +31,8 @@ import {
 import { mapPerCommand } from './command-scope.ts'
 import { type Listing, listCommit } from './commit-files.ts'
 import { watchReads } from './file-reads.ts'
-import { filesAddedSince } from './hidden-files.ts'
-import { chooseLocks, type Locks } from './lock-files.ts'
+import { filesAddedSince, guardedFiles } from './hidden-files.ts'
+import { chooseLocks, type Locks, readTexts } from './lock-files.ts'
 import { findMemberFiles } from './member-files.ts'
 import { describeRevision, type Revision, WORKING_TREE } from './revision.ts'
 import { openSideView, variablesInView } from './side-view.ts'
@@ -72,6 +72,8 @@ type Family = {
   first?: { readonly tree: string; readonly commit: Listing }
   /** Files of the author's that a build must not take for its own output. */
   readonly hidden: Set<string>
+  /** Those of them that may be settings instead. A side gets them after its build, unless that has written them. */
+  readonly lent: Set<string>
 }
 
 type Site = Project &
@@ -110,10 +112,14 @@ export function buildProject(
 export function forgetBuild(
   project: Project,
   revision: Revision,
-  outputs: readonly string[],
+  outputs: readonly ExecutedFile[],
 ): void {
   builds.delete(keyOf(project, revision.checkout))
-  for (const path of outputs) families.get(keyOf(project))?.hidden.add(path)
+  const family = families.get(keyOf(project))
+  for (const { path, origin } of outputs) {
+    family?.hidden.add(path)
+    if (origin === 'source') family?.lent.add(path)
+  }
 }
 
 function keyOf(project: Project, checkout?: string): string {
@@ -144,7 +150,8 @@ async function buildAnew(
     obstacle: building.isRemote
       ? 'the members run on other hosts'
       : viewObstacle({ ...project, cache }, build),
-    hidden: new Set(),
+    hidden: new Set(guardedFiles(build ?? '', repository, subfolder)),
+    lent: new Set(),
   }
   families.set(keyOf(project), family)
   const others = [other ?? [], family.first?.commit ?? []].flat()
@@ -240,7 +247,10 @@ async function buildOnce(
     }
     const command = site.build ?? buildCommandIn(folder, start) ?? site.currentBuild
     if (command !== undefined) readsNoSource = await runBuild(command, steps, site, tree)
-    for (const [path, text] of Object.entries(scripts)) {
+    for (const [path, text] of Object.entries({
+      ...scripts,
+      ...readTexts(repository, [...family.lent]),
+    })) {
       if (isRegular(join(tree, path))) continue
       await supply(tree, path, text)
       given[path] = text

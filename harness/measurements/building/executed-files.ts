@@ -33,8 +33,8 @@ export type Inspected = Pick<Observation, 'startFailure' | 'neverReady'> & {
   readonly files?: CommitFiles
   /** Something that it runs has been replaced since it was built. */
   readonly isOutdated: boolean
-  /** The programs that it starts from the author's folder, although its build has made none. */
-  readonly borrowed: readonly string[]
+  /** The ignored files on its command line, unless it runs code of its own commit. */
+  readonly borrowed: readonly ExecutedFile[]
   /** A member was started, and became ready. */
   readonly isObserved: boolean
   /** Throws if its members no longer run what they ran after its build. */
@@ -236,14 +236,14 @@ async function describe(
     (one) => !seen.some(({ path }) => path === join(tree, one)),
   )
   const files: ExecutedFile[] = []
-  const borrowed: string[] = []
+  const borrowed: ExecutedFile[] = []
   for (const file of seen) {
     const { path } = file
     if (isWithin(tree, path)) files.push(await fileOfTree(file, built, blobs))
     else if (isBelowLayer(path, built) && !DEPENDENCY.test(relative(repository, path))) {
       const ignored = await fileOfAuthor(file, repository)
       files.push(ignored)
-      if (ignored.origin === 'prebuilt' && file.isStarted) borrowed.push(ignored.path)
+      if (file.isStarted) borrowed.push(ignored)
     } else if (isWithin(copiesOf(built), path) || isInstalled(path, built)) {
       const installed = { ...outside(file), path: path.replace(copiesOf(built), '') }
       files.push(built.readsNoSource ? installed : { ...installed, origin: 'built', isCode: true })

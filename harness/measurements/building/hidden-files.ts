@@ -2,15 +2,20 @@
 import { existsSync, lstatSync, realpathSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
-import { isBinaryExecutable, isWithin } from '../../machine/files/read.ts'
+import { isBinaryExecutable, isRegular, isWithin } from '../../machine/files/read.ts'
 import { listFiles } from '../../machine/git.ts'
 import { unlessGone } from '../../machine/process-info.ts'
 import { foldersAbove, toolFoldersAmong } from '../../machine/tool-folders.ts'
+import { readManifest } from '../../subjects/building/checkout.ts'
+import { isOfVirtualEnvironment } from '../../subjects/building/project-build.ts'
+import { isShellFile } from '../../subjects/building/start-script.ts'
 import type { Ids } from './commit-files.ts'
 
 const IGNORED = ['--others', '--ignored', '--exclude-standard']
 const OUTPUT_NAME = /^(?:target|build|dist|out|bin|node_modules)$/
 const OUTPUT_FILE = /\.(?:[oa]|so|rlib|class|jar)$/
+/** As in `test -e FILE || …` and `if [ ! -f FILE ]`. */
+const GUARD = /(?:test|\[) (?:! -[efsx] "?([\w./-]+)|-[efsx] "?([\w./-]+)"?(?: \]+)? *\|\|)/g
 const NOT_OUTPUT = ['node_modules', 'site-packages', '__pycache__', 'incremental', 'traces']
 
 /** `tree` has the commit's files. Paths are relative to the repository. */
@@ -28,6 +33,17 @@ export async function filesToHide(repository: string, tree: string, ids: Ids): P
   for (const path of ignored.map((one) => one.replace(/\/$/, '')))
     if (isBytecode(path) || (await leadsToOutput(repository, path))) hidden.push(path)
   return hidden
+}
+
+/** The files that a build, or a shell script that it names, makes only if they are missing. The author's would be kept. */
+export function guardedFiles(build: string, repository: string, subfolder: string): string[] {
+  const folder = join(repository, subfolder)
+  const scripts = (build.match(/[\w./-]+/g) ?? []).filter((word) => isShellFile(join(folder, word)))
+  const text = [build, ...scripts.map((script) => readManifest(folder, script))].join('\n')
+  return [...text.matchAll(GUARD)]
+    .map(([, negated, plain]) => join(subfolder, negated ?? plain ?? ''))
+    .filter((path) => !path.startsWith('..') && isRegular(join(repository, path)))
+    .filter((path) => !isOfVirtualEnvironment(join(repository, path)))
 }
 
 /**

@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import { configFrom } from '../../../agent/protocol/presets.ts'
-import type { Executed } from '../../../analysis/records/executed.ts'
 import type { Needs } from '../../cluster/recipe/recipe.ts'
+import type { Executed, ExecutedFile } from '../../../analysis/records/executed.ts'
 import { maskCommand } from '../../machine/credentials.ts'
 import { isInterruption, UserError } from '../../machine/errors.ts'
 import { checkoutAround, readText } from '../../machine/files/read.ts'
@@ -229,6 +229,10 @@ async function projectSide(
   await requireExecutable(side, built, project)
   const { isOutdated, isObserved, borrowed, ...inspected } = await inspect(request, side, built)
   const startFailure = inspected.startFailure?.replaceAll(`${tree}/`, '')
+  const { file, cwd = '.' } = sampleCommand(inspected.program, configFrom('default'))
+  const isStarted = ({ path }: ExecutedFile): boolean =>
+    [tree, repository].some((folder) => join(folder, path) === resolve(cwd, file))
+  if (build === undefined && borrowed.some(isStarted)) refuseUnbuilt(revision, file)
   // A build may leave a program alone that exists, as a rule without prerequisites does.
   if ((isOutdated || borrowed.length > 0) && build !== undefined && mayRebuild) {
     forgetBuild(project, revision, borrowed)
@@ -379,15 +383,16 @@ async function requireExecutable(
   const isOfEnvironment = isOfVirtualEnvironment(resolve(repository, subfolder, file))
   const isMissing = isOwn && !isOfEnvironment && !existsSync(onDisk(resolve(cwd, file)))
   if (!isMissing && unbuilt === undefined) return
-  if (!hasBuild) {
-    throw new UnmeasurableError(`the checkout of ${revision.name} has no ${unbuilt ?? file}`, {
-      suggestion:
-        "Give the command that builds it, as the adapter's build or with --build. compare remembers that for this folder.",
-    })
-  }
+  if (!hasBuild) refuseUnbuilt(revision, unbuilt ?? file)
   const log = await readText(join(built.folder, 'build.log'))
   const name = describeRevision(revision)
   throw buildFailure(`the build of ${name} did not produce ${file}`, log, built)
+}
+
+function refuseUnbuilt({ name }: Revision, program: string): never {
+  throw new UnmeasurableError(`the checkout of ${name} has no ${program}`, {
+    suggestion: "Give the command that builds it, as the adapter's build or with --build.",
+  })
 }
 
 /** Call it after the last build, before measuring. Refuses if a later build replaced a file that an earlier one runs. */

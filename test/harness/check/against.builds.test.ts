@@ -6,6 +6,7 @@ import { test } from 'node:test'
 import { ADAPTER, adaptedProject, adapterText, builtBy } from '../../support/adapted-project.ts'
 import { CaseScript } from '../../support/case-script.ts'
 import { mockContext } from '../../support/mock-executor.ts'
+import { networkMissing } from '../../support/network-missing.ts'
 
 const stable = (script) => script.affect(0, 'abc').expect(0, 10, 'stable').record()
 const PASSES = stable(new CaseScript())
@@ -59,7 +60,9 @@ test('a committed Mach-O binary is refused too', async () => {
   assert.match((await check(project, () => PASSES)).result.error.message, /member was not rebuilt/)
 })
 
-test('a build gets the ignored files that it needs, but not its own earlier output', async () => {
+test('a build gets the ignored files that it needs, but not its own earlier output', {
+  skip: await networkMissing(),
+}, async () => {
   await using project = await adaptedProject()
   project.write(ADAPTER, adapterText('test -e built || cat $(cat source) > built'))
   project.write('.gitignore', 'built\ngenerated.h\n')

@@ -1,10 +1,12 @@
 /** A folder as the subject, through the command line and with the mock executor. */
 
 import assert from 'node:assert/strict'
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
+import { PRESETS } from '../../../agent/index.ts'
 import { findImplementation, KNOWN } from '../../../harness/subjects/registry.ts'
+import { sampleCommand } from '../../../harness/subjects/sample-command.ts'
 import { ADAPTER, adaptedProject, adapterText, builtBy } from '../../support/adapted-project.ts'
 import { mockContext } from '../../support/mock-executor.ts'
 import { noVirtualNetwork, useMocks } from '../../support/mocks.ts'
@@ -94,7 +96,7 @@ describe('a project with an adapter', () => {
     assert.deepEqual(await compared(project, ['main']), ['make', 'cargo'])
   })
 
-  test('warns if every commit would run a file of the working tree', async () => {
+  test('gives each commit its own file for an absolute path into the working tree', async () => {
     await using project = await adaptedProject()
     project.commit('one', 'two')
     project.write(
@@ -102,9 +104,10 @@ describe('a project with an adapter', () => {
       adapterText().replace("'true'", JSON.stringify(join(project.path, 'built'))),
     )
     project.write('built', 'two')
-    const args = ['compare', 'HEAD~1', 'HEAD', ...COMPARE, '--json']
-    const { stderr } = await project.cli(args, mockContext())
-    assert.match(stderr, /every commit uses .*built from the working tree/)
+    const { executor, measured } = mockContext()
+    await project.cli(['compare', 'HEAD~1', 'HEAD', ...COMPARE], { executor })
+    const started = measured().map(({ program }) => sampleCommand(program, PRESETS.default).file)
+    assert.deepEqual(started.map((file) => readFileSync(file, 'utf8')).sort(), ['one', 'two'])
   })
 
   test('is not measured at a commit that lacks the program and has nothing to build it', async () => {
