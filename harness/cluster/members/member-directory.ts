@@ -14,7 +14,8 @@ import type { Place } from './place.ts'
 import { TimedLines } from './timed-lines.ts'
 
 /** The ways in which programs write a port of their own machine, such as `localhost/127.0.0.1:9001`, `:9001` or `9001`. 10.77.0.1 is a private host's second interface. */
-const LOCAL_PORT = /^(?:(?:localhost)?\/?(?:127\.0\.0\.1|10\.77\.0\.1|0\.0\.0\.0|\[?[0:]*:1?\]?)?:)?(\d+)$/
+const LOCAL_PORT =
+  /^(?:(?:localhost)?\/?(?:127\.0\.0\.1|10\.77\.0\.1|0\.0\.0\.0|\[?[0:]*:1?\]?)?:)?(\d+)$/
 
 export class MemberDirectory implements AsyncDisposable {
   /** The states that patterns or polling have yielded for any peer. */

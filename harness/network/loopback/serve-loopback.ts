@@ -41,7 +41,10 @@ export function serveLoopback(
   const namespace = options.loopback === 'private' ? makePrivateHost() : undefined
   const owners = new PortOwners()
   let filter = portFilter([])
-  const ring = new PacketRing({ interfaceIndex: namespace ? ALL_INTERFACES : LOOPBACK_INDEX, filter })
+  const ring = new PacketRing({
+    interfaceIndex: namespace ? ALL_INTERFACES : LOOPBACK_INDEX,
+    filter,
+  })
   const { packetBytesMax } = options
   const log =
     packetBytesMax === null ? undefined : new PacketLog(packetsFd, clock, packetBytesMax, options)

@@ -15,6 +15,7 @@ import { withoutShell } from '../command-line.ts'
 import { programName } from '../program-name.ts'
 import { isFolder } from '../project-folder.ts'
 import { interpreterOf } from '../shebang.ts'
+import { commandsIn } from '../typed-commands.ts'
 import { defaultBinary, packageName, readCargoManifest, tableOf } from './cargo-manifest.ts'
 import { readManifest } from './checkout.ts'
 import { configuredBuild } from './configured-build.ts'
@@ -69,7 +70,7 @@ export function isUnbuilt(words: readonly string[]): boolean {
 /** The build of a start command that was given without one. A program that is in git, or is a script, runs as it is. */
 export async function buildOfCommand(start: string, folder: string): Promise<string | undefined> {
   const builds: string[] = []
-  for (const words of commandsIn(start, folder)) {
+  for (const words of wordsOfCommands(start, folder)) {
     const { build, files } = derive(words, resolve(folder))
     const isNeeded = build !== undefined && (await outputAmong(files, folder)) !== undefined
     const own = launcherBuild(words, resolve(folder)) ?? (isNeeded ? build : undefined)
@@ -84,7 +85,7 @@ export async function buildOfCommand(start: string, folder: string): Promise<str
  */
 export function buildOfTrackedProgram(start: string, folder: string): string | undefined {
   const { dependencies } = jsonObject(readManifest(folder, 'package.json')) ?? {}
-  const builds = commandsIn(start, folder).flatMap((words) => {
+  const builds = wordsOfCommands(start, folder).flatMap((words) => {
     const { build } = derive(words, resolve(folder))
     // A rule may lack its prerequisites.
     if (!build?.includes('node_modules')) return build?.replace(/(?<=^|&& )make\b/, 'make -B') ?? []
@@ -97,7 +98,7 @@ export function buildOfTrackedProgram(start: string, folder: string): string | u
 
 /** The absolute paths in `folder` that hold the program of a start command, also behind a shell script. */
 export function filesOfCommand(start: string, folder: string): string[] {
-  return commandsIn(start, folder).flatMap((words) => derive(words, resolve(folder)).files)
+  return wordsOfCommands(start, folder).flatMap((words) => derive(words, resolve(folder)).files)
 }
 
 /** A program of the command that the author has built, and that no commit has. Relative to `folder`. */
@@ -111,7 +112,7 @@ export async function ignoredProgram(start: string, folder: string): Promise<str
 
 /** A program of the command that is installed outside `folder`, and is neither an interpreter nor a launcher. */
 export function installedProgram(start: string, folder: string): string | undefined {
-  const [words = []] = commandsIn(start, folder)
+  const [words = []] = wordsOfCommands(start, folder)
   const [file, ...more] = launchWords(words).filter((word) => word !== 'env')
   const hasOwnFile = words.some(
     (word) => isRegular(resolve(folder, word)) && isInside(resolve(folder), resolve(folder, word)),
@@ -119,9 +120,8 @@ export function installedProgram(start: string, folder: string): string | undefi
   return more.length > 0 || hasOwnFile || LAUNCHER.test(basename(file ?? '')) ? undefined : file
 }
 
-/** A subject may have several commands, one on each line. */
-function commandsIn(start: string, folder: string): string[][] {
-  return start.split('\n').map((line) => commandWords(withoutShell(line, folder)))
+function wordsOfCommands(start: string, folder: string): string[][] {
+  return commandsIn(start).map((one) => commandWords(withoutShell(one, folder)))
 }
 
 function inSequence(builds: readonly string[]): string | undefined {

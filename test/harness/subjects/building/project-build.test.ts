@@ -210,7 +210,7 @@ for (const [command, files, build] of BUILDS) {
   })
 }
 
-test('a command that builds as it starts gets that build first, and each line of a subject its own', async () => {
+test('a command that builds as it starts gets that build first, and each command of a subject its own', async () => {
   const builds = {
     'cargo run -r -F fast --bin a -- -p {port}': 'cargo build -r -F fast --bin a',
     "RUSTFLAGS='-C lto' PORT={port} cargo +nightly run {seed}":
@@ -219,8 +219,8 @@ test('a command that builds as it starts gets that build first, and each line of
     'go run a.go b.go {port}': 'go build -o /dev/null a.go b.go',
     'go run example.org/a@v1 {port}': undefined,
     'mvn -o -pl node exec:java -Dexec.args={port}': 'mvn --batch-mode --quiet -o -pl node compile',
-    'cargo run -- init\ncargo run -- join {seed}': 'cargo build',
-    'cargo run --bin a\ncargo run --bin b': '(cargo build --bin a) && (cargo build --bin b)',
+    'cargo run -- init\n;\ncargo run -- join {seed}': 'cargo build',
+    'cargo run --bin a\n;\ncargo run --bin b': '(cargo build --bin a) && (cargo build --bin b)',
   }
   await inProject({ 'pom.xml': '' }, async () => {
     for (const [start, build] of Object.entries(builds))
