@@ -21,8 +21,8 @@ const STARTERS = {
 
 const COMMANDS = ['compare v1', 'check . --against v1 --case crash', 'bisect v1 HEAD']
 
-/** In a checkout of a commit, this reports what it sees, changes all that git lets it change, and fails. */
-const BUILD = `case $PWD in "$TOP"/user/*) exit 0;; esac
+/** For a side, this reports what it sees, changes all that git lets it change, and fails. */
+const BUILD = `case $(git rev-parse --absolute-git-dir) in "$TOP"/user/*) exit 0;; esac
 echo "$(cat version) $(git describe --tags)" $(printenv $(git rev-parse --local-env-vars)) >> "$TOP/builds"
 git config build.ran true; git tag -d v1; git branch built; git rm -q version; git stash -q; git gc -q --prune=now
 exit 1`
