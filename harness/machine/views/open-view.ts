@@ -7,7 +7,7 @@ import { basename, dirname } from 'node:path'
 import { startCommand } from '../command.ts'
 import { messageOf, UserError } from '../errors.ts'
 import { makeOverlayFolders, makeRemovable } from '../files/layer.ts'
-import { isPrivileged } from '../sudo/sudo-user.ts'
+import { isPrivileged, sudoUser } from '../sudo/sudo-user.ts'
 import { onlyOnce } from '../wait.ts'
 import { addView, besideViews } from './view.ts'
 
@@ -35,7 +35,13 @@ export async function openView(
     throw new NoViewError(firstLine(messageOf(cause)), { cause })
   })
   const rights = userNamespace === undefined ? [] : [...OWN_USER_NAMESPACE, '--keep-caps']
-  const unshare = [...besideViews(userNamespace), 'unshare', ...rights, '--mount']
+  const unshare = [
+    ...besideViews(userNamespace),
+    ...withoutSetuid(),
+    'unshare',
+    ...rights,
+    '--mount',
+  ]
   try {
     await withProcess(unshare, MOUNT, [folder, basename(layer)], home, (proc) => {
       const namespace = keepOpen(`${proc}/ns/mnt`)
@@ -46,6 +52,13 @@ export async function openView(
   } finally {
     await makeRemovable(layer)
   }
+}
+
+/** Under sudo, `mount` runs with the user's id, and then refuses to go on while it could become root. */
+function withoutSetuid(): string[] {
+  const setpriv = sudoUser()?.setpriv
+  const flags = ['--no-new-privs', '--inh-caps=-setuid', '--ambient-caps=-setuid']
+  return setpriv === undefined ? [] : [setpriv, ...flags, '--']
 }
 
 const sharedUserNamespace: () => Promise<string> = onlyOnce(() =>
