@@ -129,7 +129,11 @@ export function tinySeriesNote(
   const kept: TableColumn[] = []
   for (const key of by.toSorted((a, b) => groupsBy([a]) - groupsBy([b])))
     if (!isTiny([...kept, key])) kept.push(key)
-  const names = quoted(namesOf(by.filter((key) => !kept.includes(key))).join(', '))
+  const pooled = by.filter((key) => !kept.includes(key))
+  // The rows of a sweep differ by its setting, so percentiles across them would mean nothing.
+  if (pooled.some((key) => isHeaded(key, 'setting', 'amount', 'limit') && isNumeric(key)))
+    return undefined
+  const names = quoted(namesOf(pooled).join(', '))
   return {
     message: `dividing ${formatCount(rows.length)} rows by ${names} leaves too few values for percentiles`,
     advice: `To pool them, add ${byAdvice(namesOf(kept))}`,

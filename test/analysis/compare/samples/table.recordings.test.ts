@@ -228,6 +228,12 @@ test('a key that names nearly every row gets the advice that pools them', () => 
   assert.equal(adviceFor(60, { by: 'name' }), undefined)
 })
 
+test('the sizes of a sweep are not to be pooled', () => {
+  const row = (at: number) => [at % 2 ? 'push' : 'pull', 10 * 2 ** (at >> 1), 1.3 + 2 ** (at >> 1)]
+  const series = read(csv('operation,size_kb,latency_ms', 12, row))
+  assert.deepEqual([series.length, tinySeriesNote(series)], [12, undefined])
+})
+
 test('the note on failed rows gives the --by that keeps them', () => {
   const text = 'detection_s,status\n4.1,failed\n0.01,ok\n4.3,failed\n0.02,ok'
   const by = problemsIn(text)[0].split('--by ')[1]
