@@ -16,6 +16,8 @@ export type ReceivedProbes = ProbesEvent & {
   readonly source?: RttSource
   /** The source does not show probes that got no answer. */
   readonly isAnsweredOnly?: boolean
+  /** The earlier cycles were of another kind of request, and no longer count. */
+  readonly replacesEarlier?: true
   /** For each row, from packets: from the ping's arrival at the target until its ack left. */
   readonly turnarounds?: readonly Period[]
 }

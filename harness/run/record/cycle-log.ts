@@ -90,7 +90,7 @@ export class CycleLog {
 
   take(event: ReceivedProbes, { beganAtNs, endedAtNs, isFrozen }: MeasuredPart): void {
     const { source = 'events', isAnsweredOnly = false } = event
-    if (source !== (this.source ?? source)) this.clear()
+    if (event.replacesEarlier || source !== (this.source ?? source)) this.clear()
     this.source = source
     const outcomes = this.outcomesOf(event.agent)
     for (const [index, row] of event.rows.entries()) {
