@@ -131,8 +131,17 @@ export const requestKind = z.object({
   count,
   p50: seconds,
   tail,
+  /** The median wait for a delayed TCP acknowledgement, and the message that waits. Only if most round trips have one. */
+  delayedAck: z.object({ p50: seconds, heldIn: z.enum(['request', 'reply']) }).exactOptional(),
 })
 export type RequestKind = z.infer<typeof requestKind>
+
+/** What identifies the kind of request whose response time is the RTT, in other runs of the same program. */
+export const timedKind = requestKind.pick({ transport: true, requestBytes: true, replyBytes: true })
+export type TimedKind = z.infer<typeof timedKind>
+
+/** What an earlier run has settled for an inferred RTT: its kind, or the reason why the program has none. */
+export type TimedChoice = TimedKind | { readonly withheld: string }
 
 /** A kind of request beside that of the RTT. Its size is the median. */
 export const otherRequests = z.object({

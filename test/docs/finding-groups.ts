@@ -101,7 +101,7 @@ export const GROUPS: readonly Group[] = [
       'Continue an interrupted comparison with `--resume latest`. Otherwise measure for longer, or on a quieter machine.',
     kinds: `interrupted stopped stopped-early out-of-time looks-worse inconclusive updates-unjudged cost-unfinished cost-undecided
       case-undecided no-culprit goal-unclear undiagnosed few-samples too-few-runs too-few-for-change-points newest-left-out
-      rtt-limit-unproven doubtful-runs rtt-unmeasured suspicions-unreported`,
+      rtt-limit-unproven probe-unproven few-requests doubtful-runs rtt-unmeasured suspicions-unreported`,
   },
   {
     title: 'The answer itself',

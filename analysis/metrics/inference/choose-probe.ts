@@ -2,7 +2,7 @@
 import { mean, median } from 'simple-statistics'
 import { followsTimer, gapsOf, randomBesideRotation } from './background-requests.ts'
 import { PAIRS_MIN } from './inferred-cycle.ts'
-import { spreadSample } from './message-fields.ts'
+import { SIZE_STEP_MAX, spreadSample } from './message-fields.ts'
 import { hasProbeType, isNamedProbe } from './message-names.ts'
 import { bytesOf, type Exchange } from './pair-kinds.ts'
 import { arrivalOf, type Message, sentBetween, type Traffic } from './pair-messages.ts'
@@ -37,6 +37,42 @@ export function chooseProbe(
   return kinds
 }
 
+/**
+ * Joins the kinds that differ only because a name or a counter has another length. Their sizes are a few bytes apart, and either
+ * they share one timer, or no member sends both at the same stage of the run.
+ */
+export function withFormsJoined(exchanges: readonly Exchange[]): Exchange[] {
+  const kinds: Exchange[] = []
+  for (const exchange of exchanges) {
+    const known = kinds.find((one) => areForms(one, exchange))
+    if (known === undefined) kinds.push(exchange)
+    else
+      kinds[kinds.indexOf(known)] = {
+        ...known,
+        requests: requestsOf([known, exchange]),
+        pairs: [...known.pairs, ...exchange.pairs],
+      }
+  }
+  return kinds
+}
+
+function areForms(a: Exchange, b: Exchange): boolean {
+  const sizeOf = ({ requests }: Exchange): number => median(requests.map(({ bytes }) => bytes))
+  const isAlike =
+    Math.abs(sizeOf(a) - sizeOf(b)) <= SIZE_STEP_MAX && hasNamedProbes(a) === hasNamedProbes(b)
+  if (!isAlike || !haveSimilarDelays([a, b])) return false
+  const inA = new Set(a.requests)
+  const bySender = Map.groupBy(requestsOf([a, b]), ({ from }) => from)
+  const changesOnce = (sent: readonly Message[]): boolean =>
+    sent.filter((one, at) => inA.has(one) !== inA.has(sent[at - 1] ?? one)).length <= 1
+  return takeTurns([a, b]) || [...bySender.values()].every(changesOnce)
+}
+
+function haveSimilarDelays(kinds: readonly Exchange[]): boolean {
+  const delaysNs = kinds.map(({ delayNs }) => delayNs)
+  return Math.max(...delaysNs) <= 2 * Math.min(...delaysNs)
+}
+
 export function hasTypedProbes({ requests }: Exchange): boolean {
   return spreadSample(requests, SAMPLE_SIZE).some(hasProbeType)
 }
@@ -53,8 +89,7 @@ export function requestsOf(kinds: readonly Exchange[]): Message[] {
 /** A kind with its own timer, however rare, falls between the ticks of the others. */
 function takeTurns(kinds: readonly Exchange[]): boolean {
   const requests = requestsOf(kinds)
-  const delaysNs = kinds.map(({ delayNs }) => delayNs)
-  if (!followsTimer(requests) || Math.max(...delaysNs) > 2 * Math.min(...delaysNs)) return false
+  if (!followsTimer(requests) || !haveSimilarDelays(kinds)) return false
   const gapsNs = gapsOf(requests)
   const periodNs = median(gapsNs)
   const rarestCount = Math.min(...kinds.map((one) => one.requests.length))

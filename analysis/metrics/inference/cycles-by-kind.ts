@@ -1,7 +1,13 @@
 /** Infers probe cycles from messages whose kinds can be told apart, by their content or their size. */
 
 import { quantile } from 'simple-statistics'
-import { chooseProbe, hasNamedProbes, hasTypedProbes, requestsOf } from './choose-probe.ts'
+import {
+  chooseProbe,
+  hasNamedProbes,
+  hasTypedProbes,
+  requestsOf,
+  withFormsJoined,
+} from './choose-probe.ts'
 import { type Exchanges, findExchanges } from './find-exchanges.ts'
 import { findRelays } from './find-relays.ts'
 import {
@@ -45,9 +51,11 @@ export function cyclesByKind(
   if (found === undefined) return undefined
   // The order of the types is the same in every run, so it tells kinds of one size apart.
   const typeOf = ({ requests }: Exchange): string => String(found.typeOf(requests[0] as Message))
-  const proven = found.exchanges
-    .filter((one) => one.evidence !== 'steady-delay' && !found.contested.has(one))
-    .sort((a, b) => (typeOf(a) < typeOf(b) ? -1 : 1))
+  const proven = withFormsJoined(
+    found.exchanges
+      .filter((one) => one.evidence !== 'steady-delay' && !found.contested.has(one))
+      .sort((a, b) => (typeOf(a) < typeOf(b) ? -1 : 1)),
+  )
   for (const { request, reply } of proven.flatMap(({ pairs }) => pairs)) {
     request.reply = reply
     reply.isReply = true

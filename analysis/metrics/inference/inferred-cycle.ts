@@ -75,6 +75,21 @@ export function kindsOf(inference: Inference): (readonly RoundTrip[])[] {
   return 'withheld' in inference ? [] : [timedKind(inference), ...(inference.otherKinds ?? [])]
 }
 
+/** The inference for round trips that show no timeouts. The first kind is that of the RTT. */
+export function answeredOnly([
+  timed = [],
+  ...otherKinds
+]: readonly (readonly RoundTrip[])[]): Cycles {
+  const cycles = timed.map((pair) => ({
+    ...pair,
+    prober: pair.reply.to,
+    target: pair.request.to,
+    relays: [],
+  }))
+  const areRepliesAssumed = timed.some(({ request }) => request.call === undefined)
+  return { cycles, periodNs: null, undecided: [], areRepliesAssumed, otherKinds }
+}
+
 export function withOtherKinds(cycles: Cycles, kinds: readonly (readonly RoundTrip[])[]): Cycles {
   return { ...cycles, otherKinds: [...(cycles.otherKinds ?? []), ...kinds] }
 }

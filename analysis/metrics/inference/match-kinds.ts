@@ -5,6 +5,7 @@
 import { plainQuantity, type Quantity } from '../../records/quantity.ts'
 import type { RequestKind } from '../../records/round-trip.ts'
 import type { RunRecord } from '../../records/run-record.ts'
+import { SIZE_STEP_MAX } from './message-fields.ts'
 
 type WithKinds = Pick<RunRecord, 'requestKinds'>
 type KindMetric = Quantity & { readonly of: (run: WithKinds) => number | null }
@@ -13,6 +14,12 @@ type KindMetric = Quantity & { readonly of: (run: WithKinds) => number | null }
 const ALIKE = 1.25
 /** Kinds that are alike in both are listed in the order of their types. Their counts differ by less than this by chance. */
 const ORDER_WEIGHT = 0.1
+
+/** Whether two sizes may be those of one kind of message. */
+export function isAbout(bytes: number, otherBytes: number): boolean {
+  const [smaller, larger] = [Math.min(bytes, otherBytes), Math.max(bytes, otherBytes)]
+  return larger <= Math.max(smaller + SIZE_STEP_MAX, ALIKE * smaller)
+}
 
 /** The kinds of a typical run. Others may have had too few requests of a rare kind, or an episode of another. */
 export function usualKinds(runs: readonly WithKinds[]): readonly RequestKind[] {

@@ -15,7 +15,7 @@ const SAMPLE_SIZE = 256
 const [WORD, SEPARATOR] = ['[\\w.-]', '[^\\w.-]']
 const LABEL = /(?<![\w.-])[A-Za-z_]{1,32}(?![\w.-])/g
 /** Counters and addresses make messages of one kind differ by a few bytes. */
-const SIZE_STEP_MAX = 4
+export const SIZE_STEP_MAX = 4
 /** A type field has few values: the most frequent `KINDS_MAX` cover nearly all messages. */
 export const KINDS_MAX = 8
 const TYPED_SHARE_MIN = 0.85
@@ -105,6 +105,7 @@ export function typeFields(messages: readonly Message[], fields: readonly Field[
     const division = values.map((value) => values.indexOf(value)).join()
     if (!byDivision.has(division)) byDivision.set(division, field)
   }
+  consider(({ transfer }) => transfer.method)
   // A word that few messages have, such as a name in the first gossip, must not crowd out the true type.
   const rare: Field[] = []
   for (const field of fields) {

@@ -14,10 +14,12 @@ const ACK_NAME = /(?:(?<![A-Za-z])(?:ack|pong)|Ack|Pong|(?<![A-Z])(?:ACK|PONG))(
 const PLAIN_VALUE = /^(?:": ?[^ {]|=)/
 const TYPE_LABEL = /(?:type|kind|cmd|command|method|action|\bop|\bt)[^A-Za-z0-9,]+/i
 const LEADING_WORD = /^[A-Za-z_]+\s/
+/** What stands before the last segment of a request's path, in HTTP or gRPC. */
+const PATH_START = /^(?:[A-Z]+ )?(?:\/[\w.-]+)*\/$/
 const LAST_WORD = /[A-Za-z]+(?=[^A-Za-z]*$)/
 
 /**
- * Whether the name stands where a type does: where the reply has the name of an ack, or after the first label such as
+ * Whether the name stands where a type does: at the end of a path, or where the reply has the name of an ack, or after the first label such as
  * `type`, or else before any other word. Elsewhere it may be data, such as a field of a state sync.
  */
 export function hasProbeType({ transfer, reply }: Message): boolean {
@@ -28,6 +30,7 @@ export function isTypedAsProbe(content = '', replyContent = ''): boolean {
   const name = PROBE_NAME.exec(content)
   if (name === null) return false
   const before = content.slice(0, name.index)
+  if (PATH_START.test(before)) return true
   const ackName = ACK_NAME.exec(replyContent)
   const beforeAck = replyContent.slice(0, ackName?.index)
   if (ackName !== null && LAST_WORD.exec(before)?.[0] === LAST_WORD.exec(beforeAck)?.[0])

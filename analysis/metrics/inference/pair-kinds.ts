@@ -62,7 +62,7 @@ const PROMPT_SHARE_MAX = 1 / 4
 const STEADY_SPREAD_MAX = 1.5
 /** Kinds that are further apart than this many requests merely come at different times. */
 const STEADY_GAPS_MAX = 3
-const connectionOf: Field = ({ transfer }) => transfer.connection
+const connectionOf: Field = ({ transfer }) => transfer.call ?? transfer.connection
 
 /** The messages that have one value in a type field, indexed for both roles. */
 export class Kind {

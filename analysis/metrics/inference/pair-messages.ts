@@ -4,16 +4,26 @@
  */
 import { firstWhere } from '../../statistics/first-where.ts'
 
-/** One datagram, or one write to a stream. `from` and `to` name members, not sockets. */
+/** One datagram, or one message on a stream. `from` and `to` name members, not sockets. */
 export type Transfer = {
   readonly from: string
   readonly to: string
+  /** The time of its last write. */
   readonly sentNs: number
+  /** The time of its first byte, if that was earlier. An RTT begins there. */
+  readonly beganNs?: number | undefined
+  /** How long a part of it was held back, because the recipient delayed a TCP acknowledgement. */
+  readonly delayedAckNs?: number | undefined
   /** Null if it was lost. */
   readonly arrivesNs: number | null
   readonly bytes: number
   /** Identifies its TCP connection, if that is known. */
   readonly connection?: string | undefined
+  /** Identifies its HTTP call, which has a request and its response, or a stream of messages. */
+  readonly call?: string | undefined
+  /** What an HTTP request asks for, such as a path. It is empty for a response. Like `content`, it must never leave the inference. */
+  readonly method?: string | undefined
+  readonly isQuic?: boolean | undefined
   /** Whether its sender accepted that connection. Unknown unless the opening was seen. */
   readonly isFromServer?: boolean | undefined
   /** An excerpt of its payload, with one character for each byte. It must never be stored or printed. */
@@ -82,6 +92,10 @@ export class Traffic {
     const own = all.filter((one) => one.transfer.connection === transfer.connection)
     return own.length > 0 ? own : all
   }
+}
+
+export function firstByteOf({ beganNs, sentNs }: Transfer): number {
+  return beganNs ?? sentNs
 }
 
 export function arrivalOf(message: Message | undefined): number {

@@ -5,7 +5,7 @@ import type { RunRecord } from '../../records/run-record.ts'
 import { Ranked } from '../latency/ranked.ts'
 import { PAIRS_MIN, type RoundTrip } from './inferred-cycle.ts'
 import { isNamedProbe } from './message-names.ts'
-import type { Transfer } from './pair-messages.ts'
+import { firstByteOf, type Transfer } from './pair-messages.ts'
 
 export type ResponseTimes = Pick<
   RunRecord,
@@ -61,7 +61,7 @@ export function isLongPollBackwards(pairs: readonly RoundTrip[]): boolean {
 
 function summarize({ transport, pairs }: PairedKind): RequestKind | undefined {
   const rttsS = pairs.flatMap(({ request, reply: { arrivesNs } }) =>
-    arrivesNs === null ? [] : (arrivesNs - request.sentNs) / 1e9,
+    arrivesNs === null ? [] : (arrivesNs - firstByteOf(request)) / 1e9,
   )
   if (rttsS.length === 0) return undefined
   const ranked = new Ranked(Float64Array.from(rttsS).sort())
@@ -72,5 +72,15 @@ function summarize({ transport, pairs }: PairedKind): RequestKind | undefined {
     count: rttsS.length,
     p50: ranked.quantile(0.5),
     tail: { p95: ranked.quantile(0.95), p99: ranked.quantile(0.99), max: max(rttsS) },
+    ...delayedAckIn(pairs),
   }
+}
+
+function delayedAckIn(pairs: readonly RoundTrip[]): Pick<RequestKind, 'delayedAck'> {
+  const waitNs = (...sides: (keyof RoundTrip)[]): number =>
+    median(pairs.map((pair) => sum(sides.map((side) => pair[side].delayedAckNs ?? 0))))
+  const p50 = waitNs('request', 'reply') / 1e9
+  return p50 === 0
+    ? {}
+    : { delayedAck: { p50, heldIn: waitNs('request') > 0 ? 'request' : 'reply' } }
 }

@@ -172,6 +172,8 @@ export const RUN_KINDS = {
   'strangers-injected': ofUser('Members listed peers that a wrong address or a damaged packet can explain', JUDGED_ELSEWHERE),
   'not-probed': ofSubject('A member received a tenth of its share of the probes, beyond chance'),
   'rtt-implausible': ofSubject('The RTT that members reported is shorter than their packets or the machine allow', DENIES, { spoils: ['rtt.'] }),
+  'probe-unproven': ofSwimbench('The packets suggest that the timed requests are not the probes, or their replies not the acks', DENIES_COMPARISON),
+  'few-requests': ofUser('Too few requests were timed to tell probes from other messages', DENIES_RUN),
   'rtt-limit-unproven': ofSwimbench('An earlier release doubted that an inferred RTT had met its threshold', isMeasured('deny', { sweep: 'deny' })),
   'acks-discarded': ofSwimbench('Most acks to the scripted peers were not timed, because swimbench or the machine stalled', DENIES_COMPARISON, { spoils: ['peers.acks.'] }),
   'log-cut': ofSubject('Members logged more than a run reads, so errors may be missing', DENIES_RUN),

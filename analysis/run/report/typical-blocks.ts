@@ -15,6 +15,7 @@ import type { StepState, TypicalRoundTrip, Undivided } from '../../records/round
 import type { RunRecord } from '../../records/run-record.ts'
 import { dividedShare, whyNotTypical } from '../../round-trips/typical.ts'
 import { PURPOSE_NOUNS } from '../../round-trips/wait-purpose.ts'
+import { delayedAckBlock, leadingDelayedAck } from './delayed-ack.ts'
 import { leadBlocks, MOST } from './lead-text.ts'
 
 type TimedPart = readonly [label: string, seconds: number]
@@ -27,12 +28,11 @@ const NEARLY_ALL = 0.9
 export function typicalBlocks(record: RunRecord): Block[] {
   const undivided = undividedOf(record)
   const typical = undivided === undefined ? record.typicalRoundTrip : undefined
-  const parts = partsOfSegments(record) ?? (typical && partsOfSteps(typical))
-  return presentOf([
-    parts && partsTable(parts, basisText(record)),
-    ...(typical ? leadBlocks(typical) : []),
-    ...undividedBlocks(undivided),
-  ])
+  const delayedAck = leadingDelayedAck(record)
+  const parts = partsOfSegments(record) ?? (typical && partsOfSteps(typical, delayedAck?.p50))
+  const table = parts && partsTable(parts, basisText(record))
+  if (delayedAck) return presentOf([table, delayedAckBlock(delayedAck)])
+  return presentOf([table, ...(typical ? leadBlocks(typical) : []), ...undividedBlocks(undivided)])
 }
 
 function partsTable(parts: readonly TimedPart[], more: string | undefined): Block {
@@ -61,7 +61,7 @@ function basisText({ typicalRoundTrip, rtt }: RunRecord): string | undefined {
   return `${formatCount(typicalRoundTrip.divided)} of ${plural(rtt.count, 'round trip')} could be followed.`
 }
 
-function partsOfSteps(typical: TypicalRoundTrip): TimedPart[] {
+function partsOfSteps(typical: TypicalRoundTrip, delayedAckS = 0): TimedPart[] {
   const { peerS, handedOnS = 0, proberS, networkS, traced } = typical
   const waitLabel = (state: StepState, otherwise: string): string => {
     const site = traced?.sites.find((one) => one.state === state && one.share >= MOST)
@@ -76,7 +76,8 @@ function partsOfSteps(typical: TypicalRoundTrip): TimedPart[] {
     ['peer waiting for a CPU', peerS.preempted],
     [waitLabel('asleep', 'peer asleep or changing threads'), peerS.asleep],
     ['in the prober', proberS],
-    ['in the network', networkS],
+    ['waiting for a delayed ACK', Math.min(delayedAckS, networkS)],
+    ['in the network', Math.max(0, networkS - delayedAckS)],
   ]
 }
 

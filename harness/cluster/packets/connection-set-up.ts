@@ -49,8 +49,11 @@ export class Connection {
  * The exchanges that set up a connection: requests of their size occur only at one position near its start, and it is
  * usually used again after them. The only exchange of a connection, or one that recurs in it, may be a probe.
  */
-export function setUpExchanges(exchanges: ReadonlySet<Exchange>): Set<Exchange> {
-  const bySize = Map.groupBy(exchanges, ({ request }) => request.bytes)
+export function setUpExchanges(
+  exchanges: ReadonlySet<Exchange>,
+  sizeOf: (request: Transfer) => number,
+): Set<Exchange> {
+  const bySize = Map.groupBy(exchanges, ({ request }) => sizeOf(request))
   const setUps = [...bySize.values()].flatMap((sameSize) =>
     [...Map.groupBy(sameSize, ({ index }) => index)].flatMap(([index, alike]) =>
       index < SET_UP_EXCHANGES_MAX &&

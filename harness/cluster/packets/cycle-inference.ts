@@ -3,6 +3,7 @@
 import { TOO_FEW_MESSAGES } from '../../../analysis/metrics/inference/cycles-by-time.ts'
 import { assumptionsOf, type Transfer } from '../../../analysis/metrics/inference/infer-cycles.ts'
 import {
+  answeredOnly,
   type Cycles,
   type Inference,
   type InferredCycle,
@@ -13,14 +14,22 @@ import {
 } from '../../../analysis/metrics/inference/inferred-cycle.ts'
 import { withKnownProbes } from '../../../analysis/metrics/inference/known-probes.ts'
 import { isNamedProbe } from '../../../analysis/metrics/inference/message-names.ts'
+import { firstByteOf } from '../../../analysis/metrics/inference/pair-messages.ts'
+import { doubtAbout, type ProbeDoubt } from '../../../analysis/metrics/inference/probe-doubts.ts'
+import { rareRequests } from '../../../analysis/metrics/inference/rare-requests.ts'
 import {
   conversationsIn,
   isLongPollBackwards,
   type ResponseTimes,
   responseTimes,
 } from '../../../analysis/metrics/inference/request-kinds.ts'
+import {
+  timesKind,
+  timesNamedProbes,
+  withTimedKind,
+} from '../../../analysis/metrics/inference/timed-kind.ts'
 import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'
-import type { RttAssumption } from '../../../analysis/records/round-trip.ts'
+import type { RttAssumption, TimedChoice } from '../../../analysis/records/round-trip.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ObservedCycle } from '../telemetry/cycle-spans.ts'
 import { TransferLog } from './transfer-log.ts'
@@ -33,6 +42,8 @@ export type ClosedCycle = ObservedCycle & {
   readonly endedNs: number
   /** Timeouts cannot be counted: the members keep no probe timer, or the outcome of some probe is undecided. */
   readonly isAnsweredOnly: boolean
+  /** The cycles before this one were of another kind of request, and no longer count. */
+  readonly replacesEarlier?: true
 }
 
 /** What was inferred from the messages of one transport. */
@@ -46,7 +57,6 @@ type Analysis = {
 const PACKETS_ENDED =
   'the members fell silent, or the machine was too busy to read their packets in time'
 const SILENCE_NS_MIN = 1e9
-const MIXED_KINDS = 'different kinds of request looked like the probe at different times'
 /** An analysis blocks the harness for up to a few tenths of a second, so it is rare and its input is bounded. */
 const [EVERY_NS, EVERY_MESSAGES] = [10e9, 4000]
 /** If nobody watches, an analysis is needed only before messages would be dropped. */
@@ -56,15 +66,16 @@ const [KEPT_NS, KEPT_MESSAGES] = [120e9, 12_000]
 const BACKLOG_MESSAGES_MAX = 36_000
 /** The minimum number of messages since the warm-up for analyzing them without the earlier traffic. */
 const WARM_MESSAGES_MIN = 100
-/** Reported cycles cannot be corrected, and fewer than these may not show their kinds yet. dskit needs 40 s for them. */
+/** Traces of reported cycles cannot be taken back, and fewer than these may not show their kinds yet. dskit needs 40 s for them. */
 const ROUTINE_CYCLES_MIN = 32
 
 export class CycleInference {
   /** The reason why the last failed analysis gave no cycles. */
   withheld = TOO_FEW_MESSAGES
-  /** These two are from the last analysis that gave cycles, which had the most messages to go by. */
+  /** These three are from the last analysis that gave cycles, which had the most messages to go by. */
   assumptions: ReadonlySet<RttAssumption> = new Set()
   responseTimes: ResponseTimes = {}
+  doubt: ProbeDoubt | undefined
   readonly #log = new TransferLog()
   /** By prober: how many cycles were reported, and when the last one began. */
   readonly #reported = new Map<string, { readonly count: number; readonly sentNs: number }>()
@@ -77,21 +88,20 @@ export class CycleInference {
   #covered = { ns: 0, untilNs: Number.NEGATIVE_INFINITY }
   /** The send times of the answered requests since the warm-up that the last successful analysis found. */
   #answeredNs: readonly number[] = []
-  /** Reported cycles cannot be taken back, so none of them counts once some were of another kind. */
-  #hasMixedKinds = false
   /** When the direct ack of each decoded ping was sent, by the ping's time. Undefined while no decoder has found a cycle. */
   #decodedAcksNs: RecentMap<number, number> | undefined
 
   readonly #everyNs: number
+  readonly #choice: TimedChoice | undefined
 
-  constructor(isUnwatched = false) {
+  constructor(isUnwatched = false, choice?: TimedChoice) {
+    this.#choice = choice
     this.#everyNs = isUnwatched ? UNWATCHED_EVERY_NS : EVERY_NS
   }
 
   /** The share of the time, up to the last analysis, for which cycles could be inferred. */
   get coverage(): number {
     if (this.#decodedAcksNs !== undefined) return 1
-    if (this.#hasMixedKinds) return 0
     const spanNs = (this.#lastAnalysis?.atNs ?? 0) - this.#firstNs
     if (spanNs > 0) return this.#covered.ns / spanNs
     return this.#covered.untilNs >= this.#firstNs ? 1 : 0
@@ -101,7 +111,6 @@ export class CycleInference {
   restartCoverage(nowNs: number): void {
     this.#firstNs = nowNs
     this.#answeredNs = []
-    this.#hasMixedKinds = false
     this.#covered = { ns: 0, untilNs: Number.NEGATIVE_INFINITY }
   }
 
@@ -135,7 +144,6 @@ export class CycleInference {
       this.responseTimes = responseTimesIn(this.#inferBesideDecoded(nowNs, memberAt), isMeasured)
       return []
     }
-    if (this.#hasMixedKinds) return []
     const [analysis, beside] = this.#inferBothTransports(nowNs, memberAt)
     const { inference, transfers, hasUnknownSenders, transport } = analysis
     if ('withheld' in inference) {
@@ -146,14 +154,14 @@ export class CycleInference {
     const sinceNs = transfers[0]?.sentNs ?? nowNs
     const canWait = nowNs === this.#routineNs && nowNs - sinceNs < KEPT_NS / 2
     if (canWait && cycles.length < ROUTINE_CYCLES_MIN) return []
-    if (this.#contradictsEarlier(inference, sinceNs)) {
-      this.#hasMixedKinds = true
-      this.withheld = MIXED_KINDS
-      return []
+    const isReplacement = this.#contradictsEarlier(inference, sinceNs)
+    if (isReplacement) {
+      this.#reported.clear()
+      this.restartCoverage(this.#firstNs)
     }
-    this.#answeredNs = timedKind(inference).flatMap(({ request }) =>
-      isMeasured(request) ? request.sentNs : [],
-    )
+    const timed = timedKind(inference).filter(({ request }) => isMeasured(request))
+    this.#answeredNs = timed.map(({ request }) => request.sentNs)
+    this.doubt = doubtAbout(timed, transfers, unpairedIn(transfers, inference).filter(isMeasured))
     this.responseTimes = responseTimesIn([analysis, beside], isMeasured)
     this.assumptions = new Set(assumptionsOf(inference, this.responseTimes.unpairedShare))
     const fromNs = Math.max(this.#firstNs, this.#covered.untilNs, sinceNs)
@@ -164,7 +172,7 @@ export class CycleInference {
       ({ sentNs }) => sentNs >= this.#firstNs && sentNs + (periodNs ?? 0) <= nowNs,
     )
     const reportedBefore = new Map(this.#reported)
-    return cycles.flatMap((cycle) => {
+    const news = cycles.flatMap((cycle): ClosedCycle | [] => {
       const lastNs = reportedBefore.get(cycle.prober)?.sentNs ?? Number.NEGATIVE_INFINITY
       const count = (this.#reported.get(cycle.prober)?.count ?? 0) + 1
       const { sentNs } = cycle.request
@@ -180,6 +188,9 @@ export class CycleInference {
       this.#reported.set(cycle.prober, { count, sentNs })
       return { ...closed, transport, isAnsweredOnly: closed.isAnsweredOnly || hasUndecided }
     })
+    return news.map((one, at) =>
+      isReplacement && at === 0 ? { ...one, replacesEarlier: true } : one,
+    )
   }
 
   /**
@@ -190,9 +201,18 @@ export class CycleInference {
     const udp = this.#infer('udp', nowNs, memberAt)
     const tcp = this.#infer('tcp', nowNs, memberAt)
     const pingsOverTcp = hasPings(tcp.transfers) && !hasPings(udp.transfers)
-    if (pingsOverTcp || ('withheld' in udp.inference && this.#log.transport === 'tcp'))
-      return [tcp, udp]
-    return [udp, withConversations(tcp)]
+    const choice = this.#choice
+    const isChosen =
+      choice &&
+      'transport' in choice &&
+      choice.transport === 'tcp' &&
+      timesKind(tcp.inference, choice)
+    const isOverTcp =
+      isChosen || pingsOverTcp || ('withheld' in udp.inference && this.#log.transport === 'tcp')
+    const [first, second] = isOverTcp ? [tcp, udp] : [udp, withConversations(tcp)]
+    // A short run can find pairs where a longer one found none. Only a commit that adds named probes brings an RTT.
+    const isUntimed = choice && 'withheld' in choice && !timesNamedProbes(first.inference)
+    return [isUntimed ? { ...first, inference: choice } : first, second]
   }
 
   #inferBesideDecoded(nowNs: number, memberAt: MemberAt): [Analysis, Analysis] {
@@ -204,6 +224,17 @@ export class CycleInference {
   }
 
   #infer(transport: Analysis['transport'], nowNs: number, memberAt: MemberAt): Analysis {
+    const analysis = this.#inferKinds(transport, nowNs, memberAt)
+    const choice = this.#choice
+    const warm = analysis.transfers.filter(({ sentNs }) => sentNs >= this.#firstNs)
+    let { inference } = analysis
+    if (choice && 'transport' in choice && choice.transport === transport)
+      inference = withTimedKind(inference, warm, choice)
+    const rare = 'withheld' in inference ? rareRequests(warm) : []
+    return { ...analysis, inference: rare.length > 0 ? answeredOnly(rare) : inference }
+  }
+
+  #inferKinds(transport: Analysis['transport'], nowNs: number, memberAt: MemberAt): Analysis {
     const logged = transport === 'udp' ? this.#log.datagrams : this.#log.writes
     const { transfers, hasUnknownSenders } = betweenMembers(logged, memberAt)
     const vantage = { hasUnknownSenders, reportedNs: new Set(this.#answeredNs) }
@@ -224,7 +255,7 @@ export class CycleInference {
     const earlier = this.#answeredNs.filter((sentNs) => sentNs >= sinceNs)
     const current = new Set(cycles.map(({ request }) => request.sentNs))
     const confirmed = earlier.filter((sentNs) => current.has(sentNs))
-    return earlier.length >= 2 * PAIRS_MIN && confirmed.length < earlier.length / 4
+    return confirmed.length < earlier.length / 4
   }
 }
 
@@ -300,7 +331,7 @@ function closedCycle(
     prober: memberAt(prober),
     target,
     cycle,
-    transit: timesOf(request),
+    transit: { ...timesOf(request), sentNs: firstByteOf(request) },
     ack: reply && timesOf(reply),
     answer: isAnswered ? { atNs, by: atNs === directNs ? 'target' : 'relay' } : undefined,
     relays: relays.map(({ request: transit, ping, ack, forwarded }) => ({

@@ -5,6 +5,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { NO_RHYTHM, type Rhythm, withBatch } from '../../../analysis/metrics/detection/rhythm.ts'
+import type { ProbeDoubt } from '../../../analysis/metrics/inference/probe-doubts.ts'
 import type { ResponseTimes } from '../../../analysis/metrics/inference/request-kinds.ts'
 import type { Decoder } from '../../../analysis/readers/decoders/decoder.ts'
 import { hostOf } from '../../../analysis/readers/packets/address.ts'
@@ -13,6 +14,7 @@ import {
   isBetterSource,
   type RttAssumption,
   type RttSource,
+  type TimedChoice,
 } from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
@@ -37,6 +39,8 @@ export type LiveObserverOptions = {
   readonly bestSource?: RttSource | undefined
   /** Whether to infer cycles when there is no other source. Default: true. */
   readonly infers?: boolean
+  /** Without it, the inference chooses the kind of request to time. */
+  readonly timedChoice?: TimedChoice | undefined
   /** Nothing shows the cycles while the cluster runs, so they may wait for the `catchUp` that follows the measurement. */
   readonly isUnwatched?: boolean
   /** The members run on other machines. */
@@ -87,7 +91,7 @@ export class LiveObserver {
     this.#options = options
     const { decoder, isOurs, infers = true, bestSource = 'events' } = options
     if (isOurs && bestSource === 'events') this.#source = 'events'
-    else if (infers) this.#inference = new CycleInference(options.isUnwatched)
+    else if (infers) this.#inference = new CycleInference(options.isUnwatched, options.timedChoice)
     if (this.#inference !== undefined && decoder === undefined && bestSource !== 'inferred')
       this.#embedded = new EmbeddedMemberlist((host) => this.#memberAt(host))
     this.#observer =
@@ -141,6 +145,11 @@ export class LiveObserver {
   /** Empty unless the RTT is inferred. */
   get assumptions(): RttAssumption[] {
     return this.source === 'inferred' ? [...(this.#inference?.assumptions ?? [])] : []
+  }
+
+  /** Why an inferred RTT may not be that of the probes. */
+  get doubt(): ProbeDoubt | undefined {
+    return this.source === 'inferred' ? this.#inference?.doubt : undefined
   }
 
   /** As of the last `catchUp` after the warm-up, because members go on sending while they are stopped. Empty unless the RTT is inferred or its format recognized. */
@@ -248,13 +257,18 @@ export class LiveObserver {
     for (const cycle of cycles ?? []) {
       this.#takePaired(cycle)
       if (this.#isReported) continue
-      const { endedNs, isAnsweredOnly } = cycle
+      const { endedNs, isAnsweredOnly, replacesEarlier } = cycle
       this.#source = 'inferred'
       // On loopback, the time is that which the target took to answer. Without a known prober, it counts for the target.
       const hasProber = cycle.prober !== UNKNOWN_MEMBER
       if (hasProber) this.#export('inferred', cycle, endedNs)
       const counted = hasProber ? cycle : { ...cycle, prober: cycle.target, target: UNKNOWN_MEMBER }
-      this.#listener({ ...probesEvent(counted, endedNs), source: 'inferred', isAnsweredOnly })
+      this.#listener({
+        ...probesEvent(counted, endedNs),
+        source: 'inferred',
+        isAnsweredOnly,
+        ...(replacesEarlier && { replacesEarlier }),
+      })
     }
   }
 

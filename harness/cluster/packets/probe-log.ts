@@ -67,10 +67,16 @@ export class ProbeLog {
     this.#origin = origin
   }
 
-  take(event: AgentEvent & { readonly source?: ProbeCycles['source'] }): void {
+  take(
+    event: AgentEvent & {
+      readonly source?: ProbeCycles['source']
+      readonly replacesEarlier?: true
+    },
+  ): void {
     if (event.event === 'stats') this.#hasCounters = true
     if (event.event === 'answers') this.#takeAnswers(event)
     if (event.event !== 'probes') return
+    if (event.replacesEarlier) this.#cycles.length = 0
     for (const [, target, , sentNs, ackNs, outcome] of event.rows) {
       const rttS = ackNs === null || outcome !== 'acked' ? undefined : (ackNs - sentNs) / 1e9
       this.#cycles.push({

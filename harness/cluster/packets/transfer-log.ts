@@ -1,48 +1,58 @@
 /**
- * Reduces IP packets to the messages between hosts: datagrams, and writes to TCP connections. An excerpt of each payload
+ * Reduces IP packets to the messages between hosts: datagrams, and messages on TCP connections. An excerpt of each payload
  * is kept in memory, until the log is trimmed.
  */
 import type { Transfer } from '../../../analysis/metrics/inference/infer-cycles.ts'
+import { firstByteOf } from '../../../analysis/metrics/inference/pair-messages.ts'
 import { hostOf } from '../../../analysis/readers/packets/address.ts'
+import { uint8, uint32 } from '../../../analysis/readers/packets/bytes.ts'
+import { type Framing, framingOf } from '../../../analysis/readers/packets/framing.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
+import { excerptOf, type MessagePart } from '../../../analysis/readers/packets/message-part.ts'
 import { type Packet, TCP_FLAGS } from '../../../analysis/readers/packets/packet.ts'
 import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'
 import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import { Connection, type Exchange, setUpExchanges } from './connection-set-up.ts'
+import { BURST_GAP_NS, joined, messagesOf } from './split-messages.ts'
+import { TcpFlow } from './tcp-flow.ts'
 import { type LoggedTransfer, portsNamedIn } from './unknown-senders.ts'
 
 type MutableTransfer = { -readonly [Field in keyof LoggedTransfer]: LoggedTransfer[Field] }
 
-/** One direction of a TCP connection. */
-type Flow = {
-  /** The sequence number after the last byte sent. */
-  next: number
+/** One direction of a TCP connection, and its messages that may go on. */
+type Direction = {
+  readonly flow: TcpFlow
   /** The write whose last segment has not been sent yet. */
   open: MutableTransfer | undefined
   messageCount: number
   /** The last write, if the next one may continue its message. */
   unfinished: MutableTransfer | undefined
-  /** Segments that were dropped and have not been retransmitted yet. */
-  lost: { readonly sequence: number; readonly write: MutableTransfer }[]
+  /** Where a framing marks the messages: the last one of each call. */
+  calls?: RecentMap<number, MutableTransfer>
 }
 
 const FLOWS_MAX = 65_536
-const LOST_MAX = 16
+const CALLS_MAX = 32
 const PUSH = 8
 /**
- * Programs often write a message's header and body separately. Writes within this time are one message if they are the
- * first on their connection, or begin with what may be a length. The message counts as sent with its last write.
+ * Programs often write a message's header and body separately. The writes of a burst are one message if they are the first on
+ * their connection, or begin with what may be a length. `split-messages.ts` decides about the others, from all of the traffic.
  */
-const [CONTINUATION_NS, LENGTH_PREFIX_BYTES] = [20e6, 4]
+const LENGTH_PREFIX_BYTES = 4
 /** A later close may follow other work. If the recipient does not wait for it, that time would be missing from the RTT. */
 const CLOSE_NS = 120_000
-/** A message's type and sequence number are near one of its ends. */
-const [HEAD_BYTES, TAIL_BYTES] = [512, 256]
+/** Three writes and a close, with no work between them, take less than this. */
+const ONE_SEND_NS = 500_000
+/** The first datagram of a QUIC client has a long header with version 1 or 2, and is padded to this size. */
+const QUIC = { longHeader: 0xc0, versions: [1, 0x6b3343cf], initialBytesMin: 1200 }
 
 export class TransferLog {
   readonly #ip = new IpReader()
-  readonly #flows = new RecentMap<string, Flow>(FLOWS_MAX)
+  readonly #directions = new RecentMap<string, Direction>(FLOWS_MAX)
+  /** By connection. */
+  readonly #framings = new RecentMap<string, Framing>(FLOWS_MAX)
+  readonly #quicConnections = new RecentMap<string, true>(FLOWS_MAX)
   /** The connections whose opening was seen, under the key of each direction. */
   readonly #connections = new RecentMap<string, Connection>(FLOWS_MAX)
   readonly #exchanges = new WeakMap<Transfer, Exchange>()
@@ -63,10 +73,13 @@ export class TransferLog {
 
   /** Without those that set up a connection. */
   get writes(): readonly LoggedTransfer[] {
-    const transfers = this.#transfers.tcp
-    const exchanges = transfers.map((one) => this.#exchanges.get(one))
-    const setUps = setUpExchanges(new Set(exchanges.filter((one) => one !== undefined)))
-    return transfers.filter((_, at) => !exchanges[at] || !setUps.has(exchanges[at]))
+    const messages = messagesOf(this.#transfers.tcp)
+    const exchanges = [...messages.keys()].map((first) => this.#exchanges.get(first))
+    const setUps = setUpExchanges(
+      new Set(exchanges.filter((one) => one !== undefined)),
+      (first) => (messages.get(first) ?? first).bytes,
+    )
+    return [...messages.values()].filter((_, at) => !exchanges[at] || !setUps.has(exchanges[at]))
   }
 
   /** `decoded` takes the place of the payload. */
@@ -77,12 +90,12 @@ export class TransferLog {
     const content = decoded ?? excerptOf(packet.payload)
     const transfer: MutableTransfer = { from, to, sentNs, arrivesNs, bytes: packet.length, content }
     if (from === UNKNOWN_MEMBER) transfer.numbers = portsNamedIn(packet.payload)
-    if (from === UNKNOWN_MEMBER || to === UNKNOWN_MEMBER)
-      transfer.connection = [packet.from, packet.to].sort().join(' ')
-    if (packet.protocol === 'udp') this.#transfers.udp.push(transfer)
+    if (from === UNKNOWN_MEMBER || to === UNKNOWN_MEMBER) transfer.connection = connectionOf(packet)
+    if (packet.protocol === 'udp') this.#addDatagram(packet, transfer)
     else if (packet.length > 0) this.#addSegment(packet, transfer)
     else if ((packet.flags & (TCP_FLAGS.syn | TCP_FLAGS.ack)) === TCP_FLAGS.syn) this.#open(packet)
     else if (packet.flags & TCP_FLAGS.fin) this.#close(packet, transfer)
+    else this.#directions.get(`${packet.to} ${packet.from}`)?.flow.acknowledge(packet, transfer)
   }
 
   /** Keeps no more than the last `countMax` of each transport, and none sent before `sinceNs`. */
@@ -96,86 +109,119 @@ export class TransferLog {
     this.#transfers = { udp: recent(this.#transfers.udp), tcp }
   }
 
-  #open({ from, to }: Packet): void {
-    const connection = new Connection(from)
-    this.#connections.set(`${from} ${to}`, connection)
-    this.#connections.set(`${to} ${from}`, connection)
+  #addDatagram(packet: Packet, datagram: MutableTransfer): void {
+    const connection = connectionOf(packet)
+    const { payload, length } = packet
+    const isQuicInitial =
+      length >= QUIC.initialBytesMin &&
+      uint8(payload, 0) >= QUIC.longHeader &&
+      QUIC.versions.includes(uint32(payload, 1))
+    if (isQuicInitial) this.#quicConnections.set(connection, true)
+    if (this.#quicConnections.get(connection)) datagram.isQuic = true
+    this.#transfers.udp.push(datagram)
   }
 
-  /** If a connection carries only one message, as dskit's do, its recipient reads up to the close, which completes the message. */
+  #open(packet: Packet): void {
+    const { from, to } = packet
+    const connection = new Connection(from)
+    this.#framings.delete(connectionOf(packet))
+    for (const key of [`${from} ${to}`, `${to} ${from}`]) {
+      this.#connections.set(key, connection)
+      this.#directions.delete(key)
+    }
+  }
+
+  /**
+   * If a connection carries only one message, as dskit's do, its recipient reads up to the close, which completes the message.
+   * Its writes and its close count as one send, unless they are far apart.
+   */
   #close({ from, to }: Packet, { sentNs, arrivesNs }: Transfer): void {
-    const flow = this.#flows.get(`${from} ${to}`)
-    const write = flow?.unfinished
-    if (flow?.messageCount !== 1 || write === undefined || this.#flows.get(`${to} ${from}`)) return
-    flow.unfinished = undefined
+    const direction = this.#directions.get(`${from} ${to}`)
+    const write = direction?.unfinished
+    if (direction?.messageCount !== 1 || !write || this.#directions.get(`${to} ${from}`)) return
+    direction.unfinished = undefined
     if (write.arrivesNs === null || arrivesNs === null || sentNs - write.sentNs > CLOSE_NS) return
     // A recipient that has already written back did not wait for the close.
     const { tcp } = this.#transfers
     const isAnswered = tcp
       .slice(tcp.lastIndexOf(write))
       .some((one) => one.from === write.to && one.to === write.from)
-    if (!isAnswered) Object.assign(write, { sentNs, arrivesNs })
+    if (isAnswered) return
+    const beganNs = firstByteOf(write)
+    const isOneSend = sentNs - beganNs <= ONE_SEND_NS
+    Object.assign(write, { beganNs: isOneSend ? undefined : beganNs, sentNs, arrivesNs })
   }
 
-  #addSegment({ from, to, sequence, length, flags }: Packet, segment: MutableTransfer): void {
-    const key = `${from} ${to}`
-    const existingFlow = this.#flows.get(key)
-    // A sequence number far from the expected one means a new connection between the same ports.
-    const isSameConnection =
-      existingFlow !== undefined && Math.abs((sequence - existingFlow.next) | 0) < 2 ** 20
-    const flow = isSameConnection
-      ? existingFlow
-      : this.#flows.set(key, {
-          next: sequence,
+  #addSegment(packet: Packet, segment: MutableTransfer): void {
+    const key = `${packet.from} ${packet.to}`
+    const known = this.#directions.get(key)
+    const direction = known?.flow.has(packet)
+      ? known
+      : this.#directions.set(key, {
+          flow: new TcpFlow(packet.sequence),
           open: undefined,
           unfinished: undefined,
           messageCount: 0,
-          lost: [],
         })
-    if (((sequence + length - flow.next) | 0) <= 0) {
-      retransmit(flow, sequence, length, segment.arrivesNs)
+    const { sentNs, arrivesNs } = segment
+    if (direction.flow.isRetransmission(packet)) {
+      direction.flow.retransmit(packet, arrivesNs)
       return
     }
-    flow.next = (sequence + length) >>> 0
-    const reverse = this.#flows.get(`${to} ${from}`)
+    const hold = direction.flow.advance(packet, { sentNs, arrivesNs })
+    if (hold) Object.assign(segment, { beganNs: hold.sinceNs, delayedAckNs: hold.delayedAckNs })
+    segment.connection = connectionOf(packet)
+    segment.isFromServer = this.#connections.get(key)?.isServer(packet.from)
+    const parts = this.#framingOf(packet)?.read(packet, sentNs)
+    if (parts === undefined) this.#addWrite(packet, segment, direction)
+    for (const part of parts ?? []) this.#addPart(packet, segment, direction, part)
+  }
+
+  #framingOf(packet: Packet): Framing | undefined {
+    const connection = connectionOf(packet)
+    const framing = this.#framings.get(connection) ?? framingOf(packet)
+    return framing && this.#framings.set(connection, framing)
+  }
+
+  #addPart(packet: Packet, segment: Transfer, direction: Direction, part: MessagePart): void {
+    const { call, method, length: bytes, content } = part
+    direction.calls ??= new RecentMap(CALLS_MAX)
+    const own = { ...segment, bytes, content, method, call: `${segment.connection} ${call}` }
+    const message =
+      method === undefined ? direction.calls.get(call) : direction.calls.set(call, own)
+    if (message === undefined) return
+    if (message === own) this.#transfers.tcp.push(own)
+    // A segment's hold counts once, however many parts of a message it has.
+    else if (message.arrivesNs === own.arrivesNs) extend(message, { ...own, delayedAckNs: 0 })
+    else extend(message, own)
+    direction.flow.deliver(message, packet, segment.arrivesNs)
+  }
+
+  #addWrite(packet: Packet, segment: MutableTransfer, direction: Direction): void {
+    const { from, to, flags } = packet
+    const connection = this.#connections.get(`${from} ${to}`)
+    const reverse = this.#directions.get(`${to} ${from}`)
     if (reverse !== undefined) reverse.unfinished = undefined
-    const isContinuation =
-      flow.unfinished !== undefined && segment.sentNs - flow.unfinished.sentNs <= CONTINUATION_NS
-    const write = flow.open ?? (isContinuation ? flow.unfinished : undefined) ?? segment
-    if (write !== segment && flow.open === undefined) write.sentNs = segment.sentNs
-    if (write === segment) flow.messageCount += 1
+    const { open, unfinished } = direction
+    const isInBurst = unfinished && firstByteOf(segment) - unfinished.sentNs <= BURST_GAP_NS
+    const write = open ?? (isInBurst ? unfinished : segment)
     if (write === segment) {
-      write.connection = from < to ? key : `${to} ${from}`
-      write.isFromServer = this.#connections.get(key)?.isServer(from)
+      direction.messageCount += 1
       this.#transfers.tcp.push(write)
-      const exchange = this.#connections.get(key)?.add(from, write)
+      const exchange = connection?.add(from, write)
       if (exchange !== undefined) this.#exchanges.set(write, exchange)
-    } else {
-      write.bytes += length
-      write.content = excerptOf(Buffer.from(`${write.content ?? ''}${segment.content}`, 'latin1'))
-    }
-    const isOpening = flow.messageCount === 1 && this.#connections.get(key) !== undefined
-    flow.unfinished = isOpening || write.bytes <= LENGTH_PREFIX_BYTES ? write : undefined
-    if (segment.arrivesNs === null) flow.lost = [...flow.lost.slice(-LOST_MAX), { sequence, write }]
-    // TCP delivers in order, so the receiver cannot read this data until the lost segments are retransmitted.
-    else if (flow.lost.length > 0)
-      flow.lost = [...flow.lost.slice(-LOST_MAX), { sequence: flow.lost[0]?.sequence ?? 0, write }]
-    write.arrivesNs = flow.lost.length > 0 ? null : segment.arrivesNs
-    flow.open = flags & PUSH ? undefined : write
+    } else extend(write, open ? { ...segment, sentNs: write.sentNs } : segment)
+    const isOpening = direction.messageCount === 1 && connection !== undefined
+    direction.unfinished = isOpening || write.bytes <= LENGTH_PREFIX_BYTES ? write : undefined
+    direction.flow.deliver(write, packet, segment.arrivesNs)
+    direction.open = flags & PUSH ? undefined : write
   }
 }
 
-function excerptOf(payload: Uint8Array): string {
-  const tail = payload.subarray(Math.max(HEAD_BYTES, payload.length - TAIL_BYTES))
-  return Buffer.concat([payload.subarray(0, HEAD_BYTES), tail]).toString('latin1')
+function extend(message: MutableTransfer, next: Transfer): void {
+  Object.assign(message, joined(message, next))
 }
 
-/** Records a retransmission. A write counts as delivered when its last missing segment arrives. */
-function retransmit(flow: Flow, sequence: number, length: number, arrivesNs: number | null): void {
-  if (arrivesNs === null) return
-  const repaired = flow.lost.filter((one) => (one.sequence - sequence) >>> 0 < length)
-  flow.lost = flow.lost.filter((one) => !repaired.includes(one))
-  for (const { write } of repaired) {
-    if (flow.lost.every((one) => one.write !== write)) write.arrivesNs = arrivesNs
-  }
+function connectionOf({ from, to }: Packet): string {
+  return from < to ? `${from} ${to}` : `${to} ${from}`
 }

@@ -2,6 +2,7 @@
 
 import { asSentence } from '../../../analysis/documents/document.ts'
 import { formatPercent } from '../../../analysis/formatting/format.ts'
+import { doubtFinding } from '../../../analysis/metrics/latency/doubt-finding.ts'
 import { timedNouns } from '../../../analysis/metrics/latency/rtt-assumptions.ts'
 import { unansweredPing } from '../../../analysis/packets/ping.ts'
 import { isBetterSource } from '../../../analysis/records/round-trip.ts'
@@ -100,13 +101,17 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
       advice: `${asSentence(probe)} counts are too low. For all cycles, give the adapter patterns.rtt or a decoder.`,
     })
   }
-  const { recognizedFormat } = observer
+  const { recognizedFormat, doubt, responseTimes } = observer
+  if (doubt)
+    warnings.push(
+      doubtFinding(doubt, responseTimes.requestKinds, run.plan.options.durationMs / 1000),
+    )
   const limits = {
     ...(withheld !== undefined && { rttWithheld: withheld }),
     ...(assumptions.length > 0 && { rttAssumptions: assumptions }),
     // Earlier releases inferred these RTTs, so scripts may expect the list.
     ...(recognizedFormat && { recognizedFormat, rttAssumptions: [] }),
-    ...observer.responseTimes,
+    ...responseTimes,
   }
   if (statistics === undefined || isUnderstood(run, observer))
     return { ...limits, ...(measurement.reportedData.cycles && packetRtt && { packetRtt }) }

@@ -28,6 +28,21 @@ test('the longest part comes first, with a bar of its share', () => {
   assert.match(text, /fsync, called from save/)
 })
 
+test('a delayed acknowledgement is the lead only if it is most of the round trip', () => {
+  const blocksWith = (heldS: number) => {
+    const peerS = { waking: 0, running: 0.042 - heldS, preempted: 0, asleep: 0 }
+    return typicalBlocks({
+      rtt: { count: 100, p50: 0.042 },
+      requestKinds: [{ p50: 0.042, delayedAck: { p50: heldS, heldIn: 'request' } }],
+      typicalRoundTrip: { divided: 100, rttS: 0.042, peerS, proberS: 0, networkS: heldS },
+    })
+  }
+  const [table, lead] = blocksWith(0.041)
+  assert.deepEqual(table.rows[0].slice(0, 2), ['waiting for a delayed ACK', '41.0 ms'])
+  assert.match(lead.text, /41\.0 ms.*TCP_NODELAY/)
+  assert.equal(blocksWith(0.02).length, 1)
+})
+
 test('a row is not named for a site that has only half of it, or that was not traced', () => {
   const half = blocksOf(tracedWith(0.5))
   assert.match(half.text, /50 %/)

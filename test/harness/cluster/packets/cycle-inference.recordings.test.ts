@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { assertTrueRtt, recordingsIn, replay } from '../../../support/replayed-capture.ts'
+import {
+  assertTrueRtt,
+  assertWithin,
+  recordingsIn,
+  replay,
+} from '../../../support/replayed-capture.ts'
 
 /** The slow suite replays the others. */
 const QUICK = /^(democracy|foca|memberlist)/
@@ -20,14 +25,33 @@ test('an echo counts although the warm-up had too few pings to show it', () => {
   )
 })
 
-test('a long poll is not timed from its response to the next request', () => {
-  const { inference } = replay(recordings.find(({ name }) => name === 'long-poll.steady'))
+function responseTimesOf(name: string) {
+  return replay(recordings.find((one) => one.name === name)).inference.responseTimes
+}
+
+test('a long poll is timed from its request, and not from its response to the next one', () => {
+  const [probes, polls] = responseTimesOf('long-poll.steady').requestKinds
+  assert.deepEqual([probes.transport, polls.transport], ['udp', 'tcp'])
+  assert.ok(polls.p50 > 0.5 && polls.p50 < 1)
+})
+
+test('the wait for a delayed acknowledgement is found only where Nagle’s algorithm holds a write', () => {
+  const waits = ['nagle.python', 'pause.python'].map(
+    (name) => responseTimesOf(name).requestKinds[0].delayedAck,
+  )
+  assert.deepEqual([waits[0].heldIn, waits[1]], ['request', undefined])
+  assertWithin(0.1, waits[0].p50, 0.042)
+})
+
+test('a gRPC method has its own row, and the one that is called Ping gives the RTT', () => {
+  const { inference } = replay(recordings.find(({ name }) => name === 'grpc.go-two-methods'))
   const { requestKinds, unpairedShare } = inference.responseTimes
   assert.deepEqual(
-    requestKinds.map(({ transport }) => transport),
-    ['udp'],
+    requestKinds.map(({ p50 }) => p50 > 0.005),
+    [true, false],
   )
-  assert.ok(unpairedShare > 0.8)
+  assert.deepEqual([[...inference.assumptions], inference.doubt], [[], undefined])
+  assert.ok(unpairedShare < 0.02)
 })
 
 test('an ack of another size is a sample, and not a timeout', () => {

@@ -90,19 +90,26 @@ test('inferred cycles hold no payload', () => {
   assert.ok(!JSON.stringify([cycles, inference.responseTimes]).includes(SECRET))
 })
 
-test('no cycle counts if syncs were reported before the first pings appeared', () => {
-  const { transfers } = formattedTraffic(1, ANONYMOUS)
+test('pings replace the syncs that were reported before the first of them appeared', () => {
+  const { transfers, probes } = formattedTraffic(1, ANONYMOUS)
   const late = transfers.filter(
     ({ sentNs, content }) => sentNs > 3e9 || !/^(ping|ack)/.test(content),
   )
   const inference = new CycleInference()
-  const coverages = [3e9, 7e9].map((untilNs, at) => {
+  const [syncs, pings] = [3e9, 7e9].map((untilNs, at) => {
     for (const packet of packetsOf(late, NETWORKS.virtual))
       if (packet.sentNs > at * 3e9 && packet.sentNs <= untilNs) inference.add(packet)
-    inference.analyze(untilNs, NETWORKS.virtual.memberAt)
-    return inference.coverage
+    return inference.analyze(untilNs, NETWORKS.virtual.memberAt)
   })
-  assert.deepEqual(coverages, [1, 0])
+  assert.deepEqual(
+    [...syncs, ...pings].filter((one) => one.replacesEarlier),
+    [pings[0]],
+  )
+  assert.deepEqual(
+    pings.map(({ transit }) => transit.sentNs).sort(),
+    probes.flatMap(({ request }) => (request.sentNs > 3e9 ? request.sentNs : [])).sort(),
+  )
+  assert.ok(inference.coverage > 0.95)
 })
 
 test('the time after the last packet that was read is not covered', () => {

@@ -59,14 +59,14 @@ test('the only message of a connection is complete with a prompt close', () => {
 
 test('a lost write, and those behind it, arrive with the retransmission', () => {
   const segments = [
-    [1, null, 0, 10, PUSH],
-    [2, 3, 10, 20, PUSH],
-    [200, null, 0, 10, PUSH],
-    [600, 601, 0, 10, PUSH],
-    [700, 701, 10, 20, PUSH],
+    [1, null, 0, 30, PUSH],
+    [2, 3, 30, 20, PUSH],
+    [200, null, 0, 30, PUSH],
+    [600, 601, 0, 30, PUSH],
+    [700, 701, 30, 20, PUSH],
   ]
   assert.deepEqual(writesIn(segments), [
-    [1, 601, 10],
+    [1, 601, 30],
     [2, 601, 20],
   ])
 })

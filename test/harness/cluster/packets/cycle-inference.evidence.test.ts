@@ -1,0 +1,216 @@
+/** What is timed in scripted traffic whose RTT is known, and when the packets cast doubt on it. */
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { median } from 'simple-statistics'
+import { doubtFinding } from '../../../../analysis/metrics/latency/doubt-finding.ts'
+import type { TimedChoice } from '../../../../analysis/records/round-trip.ts'
+import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
+import { CycleInference } from '../../../../harness/cluster/packets/cycle-inference.ts'
+import { ipPacket } from '../../../support/ip-packet.ts'
+
+/** The prober sends it, or its target sends it `back` or to a `third` member. */
+type Step = readonly [afterMs: number, way: 'out' | 'back' | 'third', content: string]
+type Script = (tick: number, member: number) => readonly Step[]
+type Setting = { ticks?: number; periodMs?: number; protocol?: 'udp' | 'tcp'; choice?: TimedChoice }
+
+const MEMBERS = 4
+const PUSH = 24
+const random = seededRandom(1)
+const noise = (bytes: number): string =>
+  String.fromCharCode(...Array.from({ length: bytes }, () => 128 + 128 * random()))
+const typed = (type: number, tick: number, bytes: number): string =>
+  String.fromCharCode(type, tick).padEnd(bytes, '\0')
+const PROBE: Script = (tick) => [
+  [0, 'out', typed(1, tick, 32)],
+  [1, 'back', typed(2, tick, 32)],
+]
+
+function observe(
+  script: Script,
+  { ticks = 30, periodMs = 1000, protocol = 'udp', choice }: Setting = {},
+) {
+  const addressOf = (member: number, port: number): string =>
+    `10.0.0.${1 + (member % MEMBERS)}:${port}`
+  const messages = Array.from({ length: MEMBERS * ticks }, (_, index) => {
+    const [member, tick] = [index % MEMBERS, Math.floor(index / MEMBERS)]
+    const step = tick % (MEMBERS - 1)
+    const [own, target] = [addressOf(member, 40_000), addressOf(member + 1 + step, 9000)]
+    const third = addressOf(member + 1 + ((step + 1) % (MEMBERS - 1)), 9000)
+    const ends = { out: [own, target], back: [target, own], third: [target, third] }
+    return script(tick, member).map(([afterMs, way, content]) => ({
+      sentNs: Math.round(1e6 * (periodMs * (tick + 0.23 * member) + afterMs)),
+      from: ends[way][0],
+      to: ends[way][1],
+      payload: Buffer.from(content, 'latin1'),
+    }))
+  })
+  const inference = new CycleInference(true, choice)
+  const sequences = new Map<string, number>()
+  for (const { sentNs, ...message } of messages.flat().sort((a, b) => a.sentNs - b.sentNs)) {
+    const bytes = ipPacket({ protocol, ...message })
+    const sequence = sequences.get(message.from + message.to) ?? 0
+    sequences.set(message.from + message.to, sequence + message.payload.length)
+    if (protocol === 'tcp') bytes.fill(PUSH, 33, 34).writeUInt32BE(sequence, 24)
+    inference.add({ sentNs, arrivesNs: sentNs, bytes })
+  }
+  const cycles = inference.analyze(1e6 * periodMs * ticks, (host) => host)
+  const rttsMs = cycles.flatMap(({ transit, answer }) =>
+    answer ? (answer.atNs - transit.sentNs) / 1e6 : [],
+  )
+  const { doubt, responseTimes } = inference
+  return {
+    timed: [rttsMs.length, rttsMs.length && median(rttsMs)],
+    doubt,
+    kinds: responseTimes.requestKinds,
+  }
+}
+
+test('a request is timed from its first write until the last of its reply', () => {
+  const inParts: Script = (tick) => [
+    [0, 'out', 'SWIM/1 type'],
+    [1, 'out', typed(1, tick, 40)],
+    [2, 'out', 'end of message'],
+    [3, 'back', 'SWIM/1 type'],
+    [8, 'back', typed(2, tick, 90)],
+  ]
+  assert.deepEqual(observe(inParts, { protocol: 'tcp' }).timed, [120, 8])
+})
+
+test('gossip that sometimes goes just before a request is no part of it', () => {
+  const withGossip: Script = (tick, member) => [
+    ...(tick % 2 ? [[-5, 'out', typed(3, 0, 200)] as const] : []),
+    ...PROBE(tick, member),
+  ]
+  assert.deepEqual(observe(withGossip, { protocol: 'tcp' }).timed, [120, 1])
+})
+
+test('requests that grow by a byte with their counter stay one kind', () => {
+  const counted: Script = (tick) => {
+    const text = (type: string, bytes: number): string => `${type}${tick}`.padEnd(bytes, '.')
+    const [extra, syncMs] = [Number(tick > 9), 100 + 800 * random()]
+    return [
+      [0, 'out', text('a', 71 + extra)],
+      [1, 'back', text('b', 41 + extra)],
+      [syncMs, 'out', text('c', 300)],
+      [syncMs + 3, 'back', text('d', 500)],
+    ]
+  }
+  const { timed, kinds } = observe(counted)
+  assert.deepEqual([timed, kinds.length], [[120, 1], 2])
+})
+
+test('eight rare probes have an RTT, and the advice gives enough for a ✓', () => {
+  const rare = { periodMs: 10_000, ticks: 2 }
+  const few = observe(
+    (tick, member) => PROBE(tick, member).slice(0, tick + member > 0 ? 2 : 0),
+    rare,
+  )
+  assert.deepEqual([few.timed, few.doubt], [[7, 1], 'few'])
+  const { code, advice } = doubtFinding(few.doubt, few.kinds, 20)
+  const ticks = Number(/(\d+)s/.exec(advice)[1]) / 10
+  assert.deepEqual([code, observe(PROBE, { ...rare, ticks }).doubt], ['few-requests', undefined])
+})
+
+test('rare heartbeats whose timers fire together have no RTT', () => {
+  const heartbeats: Script = (tick) => [
+    [0, 'out', typed(1, tick, 32)],
+    [1, 'back', typed(1, tick, 32)],
+  ]
+  assert.deepEqual(observe(heartbeats, { periodMs: 10_000, ticks: 1 }).timed, [0, 0])
+})
+
+test('one HTTP call that is named a ping has an RTT', () => {
+  const once =
+    (path: string): Script =>
+    (_, member) =>
+      member > 0
+        ? []
+        : [
+            [0, 'out', `GET ${path} HTTP/1.1\r\n\r\n`],
+            [2, 'back', 'HTTP/1.1 200 OK\r\n\r\n'],
+          ]
+  const timedFor = (path: string) => observe(once(path), { protocol: 'tcp', ticks: 1 }).timed
+  assert.deepEqual(
+    [timedFor('/ping'), timedFor('/join')],
+    [
+      [1, 2],
+      [0, 0],
+    ],
+  )
+})
+
+test('the chosen kind is timed, however rare it is beside another', () => {
+  const withSyncs: Script = (tick, member) => [
+    ...(tick === 5 ? PROBE(tick, member) : []),
+    [100, 'out', typed(3, tick, 300)],
+    [104, 'back', typed(4, tick, 300)],
+  ]
+  const timedWith = (requestBytes?: number) => {
+    const choice = requestBytes && { transport: 'udp' as const, requestBytes, replyBytes: 32 }
+    return observe(withSyncs, { ticks: 10, choice }).timed
+  }
+  assert.deepEqual(
+    [timedWith(), timedWith(33), timedWith(100)],
+    [
+      [40, 4],
+      [4, 1],
+      [40, 4],
+    ],
+  )
+})
+
+test('a program without an RTT gets one only from requests that are named pings', () => {
+  const choice = { withheld: 'members only gossip' }
+  const named: Script = (tick) => [
+    [0, 'out', `ping ${tick}`],
+    [1, 'back', `ack ${tick}`],
+  ]
+  assert.deepEqual(
+    [observe(PROBE, { choice }).timed, observe(named, { choice }).timed],
+    [
+      [0, 0],
+      [120, 1],
+    ],
+  )
+})
+
+const QUIC_INITIAL = `\xc0\0\0\0\x01${noise(1195)}`
+const DOUBTFUL: Readonly<Record<string, readonly [Script, Setting?]>> = {
+  quic: [
+    (tick, member) => [
+      ...(tick < 3 ? [[-50, 'out', QUIC_INITIAL] as const] : []),
+      ...PROBE(tick, member),
+    ],
+  ],
+  unpaired: [
+    (tick, member) => [...PROBE(tick, member), [300, 'out', noise(200)]],
+    { protocol: 'tcp' },
+  ],
+  relayed: [(tick, member) => [...PROBE(tick, member), [0.3, 'third', noise(60)]]],
+  receipt: [
+    (tick) => [
+      [0, 'out', typed(1, tick, 80)],
+      [0.2, 'back', typed(2, tick, 8)],
+      [2 + 3 * random(), 'back', noise(90)],
+    ],
+  ],
+}
+
+for (const [expected, [script, setting]] of Object.entries(DOUBTFUL)) {
+  test(`the doubt "${expected}" denies the ✓, unless the requests are named pings`, () => {
+    const { doubt, kinds } = observe(script, setting)
+    assert.deepEqual([doubt, doubtFinding(doubt, kinds, 30).code], [expected, 'probe-unproven'])
+    const named: Script = (tick, member) =>
+      script(tick, member).map(([ms, way, content]) => [
+        ms,
+        way,
+        ms === 0 ? `${content} ping` : content,
+      ])
+    assert.equal(observe(named, setting).doubt, undefined)
+  })
+}
+
+test('plain probes of an unknown format raise no doubt', () => {
+  for (const protocol of ['udp', 'tcp'] as const)
+    assert.equal(observe(PROBE, { protocol }).doubt, undefined)
+})
