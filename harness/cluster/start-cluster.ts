@@ -88,7 +88,10 @@ export type ClusterSpec = Pick<ClusterOptions, RequiredOption> &
     /** Observes the members' packets, where they can be captured. */
     readonly packets?:
       | undefined
-      | (Pick<LiveObserverOptions, 'bestSource' | 'infers' | 'exporter' | 'isUnwatched'> & {
+      | (Pick<
+          LiveObserverOptions,
+          'bestSource' | 'infers' | 'exporter' | 'isUnwatched' | 'timedChoice'
+        > & {
           /** Where to save them. */
           readonly path?: string | undefined
           /** Start-up traffic can defeat inference, so it is ignored until `probes.isWarm`. Decoders still get it. */

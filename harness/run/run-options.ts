@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto'
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import { TRANSPORTS } from '../../agent/transport/transport.ts'
 import type { Threshold } from '../../analysis/metrics/thresholds.ts'
-import type { RttAssumption } from '../../analysis/records/round-trip.ts'
+import type { RttAssumption, TimedChoice } from '../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { FORWARDINGS } from '../../analysis/records/traffic.ts'
 import type { HostsChoice } from '../cluster/hosts/launchers/launcher.ts'
@@ -160,6 +160,8 @@ export interface RunOptions
   readonly startsGradually?: boolean
   /** The members count as formed once each has sent a packet, like those that report no joins. */
   readonly ignoresJoins?: true | undefined
+  /** The kind of request that an inferred RTT is of, if an earlier run has chosen it. */
+  readonly timedChoice?: TimedChoice | undefined
   /** Null if the program has no presets. */
   readonly preset: string | null
   readonly protocol: ProtocolConfig

@@ -92,6 +92,7 @@ function clusterSpec(run: Run): ClusterSpec {
             exporter: options.spansOfPackets ? exporter : undefined,
             pairs: dividesRoundTrips(run),
             ...(intercept && { intercept }),
+            timedChoice: options.timedChoice,
             isUnwatched: options.partner !== undefined,
             // A parallel run records no RTT, so it needs neither cycle inference nor a common RTT source.
             ...(monitor?.isParallel ? { infers: false } : { bestSource: rttSource }),
