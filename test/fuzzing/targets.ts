@@ -4,7 +4,7 @@ import { agentLine, datagram, memberlist, otlp, state } from './targets/agents.t
 import { bpftrace, perfTrace, strace } from './targets/captures.ts'
 import { crashReports, memberErrors } from './targets/crashes.ts'
 import { list, log } from './targets/logs.ts'
-import { memberlistStream, packetPipeline } from './targets/packets.ts'
+import { httpFraming, memberlistStream, packetPipeline } from './targets/packets.ts'
 import {
   callgrind,
   cpuProfile,
@@ -36,6 +36,7 @@ export const TARGETS = {
   state,
   memberlist,
   'memberlist-stream': memberlistStream,
+  'http-framing': httpFraming,
   'agent-line': agentLine,
   otlp,
   strace,

@@ -34,6 +34,7 @@ const STATUS = { first: 0x88, last: 0x8e }
 /** A byte that says whether the message is compressed, and its length. */
 const GRPC_PREFIX_BYTES = 5
 const STREAMS_MAX = 256
+const HEADERS_BYTES_MAX = 65_536
 /** The method of a request whose path is unknown, because the start of its connection was not seen. */
 const UNKNOWN_PATH = '?'
 
@@ -50,7 +51,7 @@ export class Http2Framing {
     return hasPreface(payload) || wholeFramesIn(payload).some(isUnmistakable)
   }
 
-  read(segment: Packet): readonly MessagePart[] {
+  read(segment: Packet): readonly MessagePart[] | undefined {
     return getOrInsert(this.#directions, segment.from, () => new Direction()).read(segment)
   }
 }
@@ -66,11 +67,11 @@ class Direction {
   #nextSequence: number | undefined
   #isInStep = false
 
-  read({ payload, length, sequence }: Packet): readonly MessagePart[] {
+  read({ payload, length, sequence }: Packet): readonly MessagePart[] | undefined {
     if (sequence !== (this.#nextSequence ?? sequence)) this.#loseStep()
     this.#nextSequence = (sequence + length) >>> 0
     this.#isInStep ||= hasPreface(payload) || wholeFramesIn(payload).length > 0
-    if (!this.#isInStep) return []
+    if (!this.#isInStep) return undefined
     const bytes = concatenate([this.#pending, payload])
     const end = this.#pending.length + length
     const parts: MessagePart[] = []
@@ -97,8 +98,8 @@ class Direction {
     }
     this.#open = frame && at > end ? { frame, missingBytes: at - end } : undefined
     this.#pending = bytes.slice(at)
-    // The capture has cut off the start of a frame.
-    if (at < end && bytes.length < end) this.#loseStep()
+    const isCutOff = at < end && bytes.length < end
+    if (isCutOff || this.#pending.length > HEADERS_BYTES_MAX) this.#loseStep()
     return parts
   }
 

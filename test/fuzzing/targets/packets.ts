@@ -1,6 +1,8 @@
-/** The packet pipeline from a capture's bytes to observations, and memberlist's TCP messages. */
+/** The packet pipeline from a capture's bytes to observations, memberlist's TCP messages, and the framing of HTTP. */
 import assert from 'node:assert/strict'
 import { MemberlistDecoder } from '../../../analysis/readers/decoders/memberlist.ts'
+import { framingOf } from '../../../analysis/readers/packets/framing.ts'
+import type { Packet } from '../../../analysis/readers/packets/packet.ts'
 import type { Observation } from '../../../analysis/records/observation.ts'
 import { openCapture } from '../../../harness/watch/watch-packets.ts'
 import {
@@ -87,5 +89,45 @@ export const memberlistStream = target({
       if (one.kind === 'state-sync')
         assert.ok(one.members.every(({ incarnation }) => Number.isSafeInteger(incarnation)))
     }
+  },
+})
+
+const SEGMENT_BYTES = 48
+
+export const httpFraming = target({
+  samples: [
+    'POST /ping HTTP/1.1\r\nContent-Length: 40\r\n\r\n'.padEnd(84, 'x'),
+    Buffer.concat([
+      Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'),
+      // Two calls, whose path is first spelled out and then indexed, with a PING between them.
+      Buffer.from(
+        '000008010400000001 83 44 05 2f50696e67  000007000100000001 0000000002 0801'.replaceAll(
+          ' ',
+          '',
+        ),
+        'hex',
+      ),
+      Buffer.from(
+        '000008060000000000 0102030405060708  000002010500000003 83 be'.replaceAll(' ', ''),
+        'hex',
+      ),
+    ]),
+  ],
+  read(input) {
+    const segments = Array.from({ length: Math.ceil(input.length / SEGMENT_BYTES) }, (_, at) => {
+      const payload = input.subarray(SEGMENT_BYTES * at, SEGMENT_BYTES * (at + 1))
+      return {
+        from: 'client',
+        payload,
+        length: payload.length,
+        sequence: SEGMENT_BYTES * at,
+      } as Packet
+    })
+    const framing = segments[0] && framingOf(segments[0])
+    return segments.flatMap((segment) => framing?.read(segment, 0) ?? [])
+  },
+  holds(parts, input) {
+    assert.ok(parts.every(({ length }) => length > 0))
+    assert.ok(parts.reduce((sum, { length }) => sum + length, 0) <= input.length)
   },
 })
