@@ -288,6 +288,10 @@ const comparison = readonlyObject({
   timingBound: z.number().optional(),
   /** The members of each timed cluster, if they ran without faults, updates or scripted peers. */
   steadyMembers: z.number().int().positive().optional(),
+  /** Set if the last `run` of the same code had a higher median RTT, with the conditions of the comparison that explain it. */
+  lowerThanRun: z
+    .object({ runP50S: z.number(), because: z.array(z.enum(['awake', 'realtime'])).readonly() })
+    .optional(),
   /** What the runs could not show, and `--all` would judge. */
   unjudged: z.array(z.string()).readonly().optional(),
   /** Only with `--all`. */

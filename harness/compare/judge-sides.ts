@@ -14,6 +14,8 @@ import {
   type StageResult,
 } from '../../analysis/compare/judgement/decide-comparison.ts'
 import { extraRowsOf } from '../../analysis/compare/judgement/extra-rows.ts'
+import { paceFromRtt } from '../../analysis/compare/judgement/faster-pace.ts'
+import { lowerThanRun } from '../../analysis/compare/judgement/lower-than-run.ts'
 import { otherRequestFindings } from '../../analysis/compare/judgement/other-requests.ts'
 import { refutedGrowth } from '../../analysis/compare/judgement/refuted-growth.ts'
 import {
@@ -186,11 +188,15 @@ function judgePlain(sides: ComparedSides, options: CompareOptions, trials?: Expl
   const levelledOff = refutedGrowth(counts?.cost, trials)
   const seeksLeaks = !!counts || !!trials?.candidate.flat().some(({ memory }) => memory)
   const values = {
-    ...compareSides(base.side, candidate.side, options, { levelledOff }),
+    ...compareSides(base.side, candidate.side, options, {
+      levelledOff,
+      pace: paceFromRtt(records),
+    }),
     ...(counts && { cost: counts.cost }),
     ...(counted && sides.commits && { bisectFlags: counted.flags }),
     ...idleMark([...records.base, ...records.candidate]),
     ...(sides.plan && steadyMark(records.base)),
+    ...lowerThanRun(sides.plan?.lastRun, records),
     ...(sides.plan && !sides.isSelf && { unjudged: unjudgedIn(records.base, seeksLeaks) }),
   }
   const findings = findingsOfSides(records, { command: 'compare', primary: options.primary })

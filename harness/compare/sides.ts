@@ -95,7 +95,10 @@ export type ComparedSides = {
   /** With `all` or `counted`: the arguments of `bisect`, if both sides are commits. */
   readonly commits?: readonly string[] | undefined
   readonly plannedBlocks?: number
-  readonly plan?: Pick<MeasuredBlocks, 'id' | 'sequential' | 'options' | 'criteria' | 'stopped'>
+  readonly plan?: Pick<
+    MeasuredBlocks,
+    'id' | 'sequential' | 'options' | 'criteria' | 'stopped' | 'lastRun'
+  >
   /** Both sides are the same build, as in an A/A test. */
   readonly isSelf: boolean
 }

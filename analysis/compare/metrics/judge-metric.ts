@@ -23,6 +23,8 @@ export type OtherEvidence = {
   readonly judgedElsewhere?: readonly string[]
   /** Longer runs did not have their growth. */
   readonly levelledOff?: readonly string[]
+  /** The ratio by which a shorter RTT has made the members probe more often. */
+  readonly pace?: number
 }
 
 const SECONDARY_ALPHA = 0.005
@@ -40,7 +42,7 @@ export function judgeEstimates(
   options: CompareOptions,
   evidence: OtherEvidence | undefined,
 ): MetricComparison[] {
-  const { judgedElsewhere = [], levelledOff = [] } = evidence ?? {}
+  const { judgedElsewhere = [] } = evidence ?? {}
   const estimates = tested.map(({ estimate }) => estimate)
   const secondary = estimates.filter(
     (one) => isSecondary(one) && !judgedElsewhere.includes(one.metric),
@@ -59,7 +61,7 @@ export function judgeEstimates(
       ofFailure ??
       roundsObjection(estimate, claim, options) ??
       directionObjection(estimate, claim) ??
-      (isStrict ? secondaryObjection(estimate, claim, shown, levelledOff) : undefined)
+      (isStrict ? secondaryObjection(estimate, claim, shown, evidence) : undefined)
     const hasMoved = series?.isDirectionUnknown && isChange(claim) && !ofFailure
     return {
       ...estimate,
@@ -75,11 +77,17 @@ function secondaryObjection(
   estimate: MetricEstimate,
   claim: Verdict,
   shown: Verdict | undefined,
-  levelledOff: readonly string[],
+  { levelledOff = [], pace = 1 }: OtherEvidence,
 ): string | undefined {
   if (isChange(claim) && !shown) return isSecondary(estimate) ? NOT_SIGNIFICANT : MACHINE_CHANGED
-  const isRefuted = claim === 'regression' && levelledOff.includes(estimate.metric)
-  return isRefuted ? 'longer runs show no leak' : undefined
+  if (claim !== 'regression') return undefined
+  const { metric, change, margin, scale } = estimate
+  if (levelledOff.includes(metric)) return 'longer runs show no leak'
+  const isRate = scale === 'ratio' && isFrom(metric, 'cpu', 'messages', 'traffic')
+  const isOfPace = isRate && pace > 1 && 1 + (change ?? 0) < pace * (1 + margin)
+  return isOfPace
+    ? 'the members probe more often, because their round trips are shorter'
+    : undefined
 }
 
 /** Excludes the baseline RTT, because it measures the machine and not the implementation under test. */

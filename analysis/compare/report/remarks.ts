@@ -23,7 +23,7 @@ import { isBesideThePoint } from '../judgement/without-rtt.ts'
 import { caveatsOf } from './caveats.ts'
 import { notesText } from './change-summary.ts'
 import { fewRunsStatement } from './few-runs.ts'
-import { scopeOf, workloadText } from './scope.ts'
+import { lowerRttText, scopeOf, workloadText } from './scope.ts'
 
 type Remarks = { readonly summary: readonly Block[]; readonly details: Part | undefined }
 
@@ -70,7 +70,11 @@ export function remarksOf(comparison: Comparison, decision: ComparisonDecision):
     1 + scope.filter(({ code }) => ['table-layout', 'rows-pooled'].includes(code)).length
   const shown = (mark === 'bad' ? ofFindings : lines).slice(0, count)
   const [first = '', ...others] = shown
-  const asides = [`${workloadText(comparison)} ${first}`.trim(), ...others]
+  const asides = [
+    `${workloadText(comparison)} ${first}`.trim(),
+    ...others,
+    lowerRttText(comparison),
+  ]
   return {
     summary: presentOf([
       asideOf(mark === 'bad' ? '' : notesText(comparison, sentence)),

@@ -1,7 +1,7 @@
 /** What a comparison did not measure. That is no warning, so it has no mark, and the summary gives it one line. */
 
 import { namesOf, reachOf } from '../../cost/judgement/describe-coverage.ts'
-import { plural } from '../../formatting/format.ts'
+import { formatDuration, plural } from '../../formatting/format.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import type { Cost } from '../../records/cost.ts'
 import { isCostAlone } from '../judgement/comparison.ts'
@@ -10,6 +10,10 @@ import { IDLE_NOTE } from './comparison-verdict.ts'
 
 const LINE_CHARS_MAX = 78
 const SERIES = new Intl.ListFormat('en-GB')
+const CAUSES_OF_LOWER_RTT = {
+  awake: 'other traffic keeps the CPUs awake',
+  realtime: 'members have real-time priority',
+} as const
 const UNRUN_PREFIXES = {
   function: '',
   statement: 'a statement in ',
@@ -32,6 +36,13 @@ export function scopeOf(comparison: Comparison): string[] {
 export function workloadText({ steadyMembers, reason, failures }: Comparison): string {
   if (steadyMembers === undefined || reason !== undefined || failures) return ''
   return `Timed in healthy clusters of ${plural(steadyMembers, 'member')}, with no faults and no added load.`
+}
+
+/** Why a reader who remembers the RTT of `run` finds a lower one here. Empty if they do not. */
+export function lowerRttText({ lowerThanRun }: Comparison): string {
+  if (lowerThanRun === undefined) return ''
+  const causes = lowerThanRun.because.map((cause) => CAUSES_OF_LOWER_RTT[cause])
+  return `RTT is below run's ${formatDuration(lowerThanRun.runP50S)}, because ${SERIES.format(causes)}.`
 }
 
 function coverageOf(cost: Cost, comparison: Comparison): string[] {

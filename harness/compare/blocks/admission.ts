@@ -34,6 +34,8 @@ type Admission = {
 
 /** Forming a cluster and storing its run, and our own CPU time for each member. To check: `npm run bench -- compare --subject fixed`. */
 const OVERHEAD = { ms: 3000, cpuMsPerMember: 110 }
+/** Eight interpreters start within this CPU time, and eight JVMs do not. */
+const HEAVY_START_CPU_S = 5
 /** More blocks than the first look needs pay only if each has few probes, and if they start within half of a run. */
 const BEYOND_FIRST_LOOK = { packetsPerS: 80, startS: 5 }
 /** A small program is calm at once. One that compiles its code, or is still joining, gets longer to calm down. */
@@ -57,13 +59,13 @@ export function admitting(
   const isLight = (load: Load): boolean =>
     blocksAtOnceFor(pairing, load) >= wanted && hasRoomForUntimed(pairing, load, wanted)
   const admit = async (): Promise<Admitted> => {
-    const load =
-      blocksMax > 1 ? await watchLoad(await listening.promise, isLight, signal) : undefined
+    const beganAtMs = performance.now()
+    const first = blocksMax > 1 ? await listening.promise : undefined
+    const startMs = performance.now() - beganAtMs
+    const load = first && (await watchLoad(first, isLight, signal))
     const blocks = load ? Math.min(blocksMax, firstBlocksFor(pairing, load)) : 1
-    const blockCpuMs =
-      1000 * (load?.startCpuS ?? 0) + SIDES.length * runOptions.nodes * OVERHEAD.cpuMsPerMember
     const runsMs = runsMsOf(runOptions, OVERHEAD.ms + runOptions.warmupMs + runOptions.durationMs)
-    announce?.(pairing, blocks, runsMs + (blocks * blockCpuMs) / availableParallelism())
+    announce?.(pairing, blocks, runsMs + blocks * blockStartMs(runOptions, load, startMs))
     const hasRoom = load !== undefined && blocks > 1 && hasRoomForUntimed(pairing, load, blocks)
     const beside = hasRoom ? await startBeside?.(pairing) : undefined
     return { blocks, machineShare: load?.machineShare ?? 0, beside }
@@ -77,6 +79,22 @@ export function admitting(
       else if (clusters.push(members) === SIDES.length) listening.resolve([...clusters])
     },
   }
+}
+
+/** The time that each block adds to its round, by starting its members. The first block took `firstMs` until they listened. */
+export function blockStartMs(
+  { nodes, shield }: Pick<Pairing['runOptions'], 'nodes' | 'shield'>,
+  load: StartLoad | undefined,
+  firstMs: number,
+): number {
+  const cores = availableParallelism()
+  const { startCpuS = 0, machineShare = 0, cores: ownCores = 0 } = load ?? {}
+  // Without real-time priority, we get the idle cores, and about half of those that other work keeps busy.
+  const busyCores = shield ? 0 : Math.max(0, Math.min(1, machineShare) * cores - ownCores)
+  const ownMs = SIDES.length * nodes * OVERHEAD.cpuMsPerMember
+  const byCpuMs = (1000 * startCpuS + ownMs) / (cores - busyCores / 2)
+  // A start that is mostly computation takes as long again. Any other mostly waits, which blocks do together.
+  return startCpuS >= HEAVY_START_CPU_S ? Math.max(byCpuMs, firstMs) : byCpuMs
 }
 
 function firstBlocksFor(pairing: Pairing, load: StartLoad): number {

@@ -23,6 +23,7 @@ import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import { commit } from '../../../analysis/records/environment.ts'
 import { executed } from '../../../analysis/records/executed.ts'
 import { type FailedRun, failedRun } from '../../../analysis/records/failures.ts'
+import { lastRunRtt } from '../../../analysis/records/run-footprint.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { upgradedOptions } from '../../measurements/block-run-options.ts'
 import type { Revision } from '../../measurements/building/revision.ts'
@@ -93,6 +94,8 @@ const blockSet = z.object({
     .optional(),
   /** Set by `--no-explain`. The untimed trials that it leaves out can find changes of their own. */
   isUnexplained: z.boolean().optional(),
+  /** The median RTT of the last `run` of this command, and its commit if that had no changes. */
+  lastRun: lastRunRtt.optional(),
   /** The cost would have been counted first, if Valgrind had been installed. */
   lacksValgrind: z.boolean().optional(),
   /** The settings of each side that is not a build of our agent. `turned` lists those that the user set. */

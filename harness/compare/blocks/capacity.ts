@@ -2,6 +2,7 @@
 import { availableParallelism } from 'node:os'
 import { mean } from 'simple-statistics'
 import { FIRST_LOOK } from '../../../analysis/compare/metrics/sequential.ts'
+import type { RunFootprint } from '../../../analysis/records/run-footprint.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { readAvailableBytes } from '../../machine/memory/limits.ts'
 import { startsSlowly } from '../../measurements/block-run-options.ts'
@@ -79,6 +80,26 @@ function shieldedBlocksMax({ program }: Sides['builds']['base']): number {
   const { agent, library, other } = SHIELDED.blocks
   if (program.isOurs) return agent
   return program.isBuiltIn && !startsSlowly(program) ? library : other
+}
+
+/** Whether the machine has the CPU time and the memory for clusters of `nodes` members, given the load of the present ones. */
+export function carriesLarger(
+  { runOptions }: Sides,
+  { cores, bytes }: Load,
+  nodes: number,
+): boolean {
+  const growth = nodes / runOptions.nodes / (runOptions.isDuet ? 1 : SIDES.length)
+  return (
+    growth * cores <= CPU_SHARE_MAX * availableParallelism() &&
+    growth * bytes <= MEMORY_SHARE_MAX * readAvailableBytes()
+  )
+}
+
+/** The load that a block will have, according to what `run` measured. Without that, it is 0. */
+export function expectedLoad({ runOptions }: Sides, footprint: RunFootprint | undefined): Load {
+  const members = SIDES.length * runOptions.nodes
+  const { cores = 0, rssBytes = 0 } = footprint?.perMember ?? {}
+  return { cores: members * cores, bytes: members * rssBytes, packetsPerS: 0, machineShare: 0 }
 }
 
 /** The load that these runs have had. Undefined unless each has its CPU use and memory. */

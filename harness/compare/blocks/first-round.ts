@@ -7,17 +7,19 @@ import { FIRST_LOOK } from '../../../analysis/compare/metrics/sequential.ts'
 import { describeFailure } from '../../../analysis/judgement/failures/run-failures.ts'
 import { isFailedRun } from '../../../analysis/judgement/findings/invalid-runs.ts'
 import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
+import type { RunFootprint } from '../../../analysis/records/run-footprint.ts'
 import { removeFolder } from '../../machine/files/write.ts'
 import { Shield } from '../../machine/realtime/shield.ts'
 import { storedOptions } from '../../measurements/block-run-options.ts'
 import type { Context } from '../../measurements/experiment/engine.ts'
 import { clusterExecutor } from '../../measurements/experiment/executors.ts'
+import { SIDES } from '../../measurements/side-names.ts'
 import { writeStored } from '../../store/json-files.ts'
 import { BLOCKS_FILE } from '../../store/recorded-folders.ts'
 import { runFolders } from '../../store/store.ts'
 import { type AdmissionHooks, admitting } from './admission.ts'
 import type { WarmUpRun } from './block-set.ts'
-import { blocksAtOnceFor, loadOf, ROUND_SIZES } from './capacity.ts'
+import { blocksAtOnceFor, expectedLoad, isOverloaded, loadOf, ROUND_SIZES } from './capacity.ts'
 import { levelCaches } from './level-caches.ts'
 import { type Choice, refit, type Tried } from './refit.ts'
 import { type MeasuredRound, measureRound, type Pairing, type Round, recordsOf } from './round.ts'
@@ -30,8 +32,12 @@ import {
   withFirstDuration,
 } from './sizing.ts'
 
+/** A cluster that uses more has a member that spins, or would soon lose its real-time priority anyway. */
+const SHIELDED_CORES_MAX = 0.9
+
 /** `blocksMax` is the most blocks that the round may have. */
-export type FirstRoundRequest = Fitting & AdmissionHooks & { readonly blocksMax: number }
+export type FirstRoundRequest = Fitting &
+  AdmissionHooks & { readonly blocksMax: number; readonly footprint?: RunFootprint | undefined }
 
 /** `pairing` has the options of the round that was kept, and of all later ones. */
 export type FirstRound = MeasuredRound & { readonly pairing: Pairing }
@@ -52,8 +58,7 @@ export async function measureFirstRound(
   await writeStored(folder, BLOCKS_FILE, set)
   await levelCaches(builds.base, builds.candidate)
   await setAside(draft, false)
-  const runOptions = withFirstDuration(draft, request.sizing)
-  let choice: Choice = { runOptions, blocksMax: ROUND_SIZES[0], mayShield: true }
+  let choice = firstChoice(draft, request)
   /** The attempts of failed rounds that were set aside. */
   let suspects: WarmUpRun[] = []
   for (let isSuspected = false; ; ) {
@@ -79,6 +84,23 @@ export async function measureFirstRound(
     context.observer.note(next.reason ?? 'Trying again with fewer clusters at once.')
     isSuspected = next.reason === undefined
     choice = next.choice
+  }
+}
+
+/** What `run` has measured saves the rounds that would otherwise show it. */
+function firstChoice(draft: Pairing, { sizing, footprint }: FirstRoundRequest): Choice {
+  const load = expectedLoad(draft, footprint)
+  const options = {
+    ...draft.runOptions,
+    ...(footprint?.timed && { timedChoice: footprint.timed }),
+    ...(isOverloaded(draft, load, 1) && { isDuet: undefined }),
+  }
+  return {
+    runOptions: withFirstDuration({ ...draft, runOptions: options }, sizing, footprint),
+    blocksMax: footprint
+      ? blocksAtOnceFor({ ...draft, runOptions: { ...options, shield: true } }, load)
+      : ROUND_SIZES[0],
+    mayShield: load.cores / SIDES.length < SHIELDED_CORES_MAX,
   }
 }
 

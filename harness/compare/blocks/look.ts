@@ -59,6 +59,24 @@ export function rulesOutWorse({ timings, hasSuspicion }: Look): boolean {
   return !hasSuspicion && rulesOutRegression(timings)
 }
 
+/** Whether a primary metric that is still open is nearer to a gain by its margin than to no change. */
+export function hintsAtGain({ timings }: Look): boolean {
+  return timings.metrics.some(
+    ({ role, verdict, change, margin }) =>
+      role === 'primary' && verdict === 'inconclusive' && (change ?? 0) <= -margin / 2,
+  )
+}
+
+/** Whether something looks worse, or a primary metric would probably get its verdict within so many blocks. */
+export function mayDecideWith({ timings, hasSuspicion }: Look, blocks: number): boolean {
+  return (
+    hasSuspicion ||
+    timings.metrics.some(
+      ({ role, blocksToDecide }) => role === 'primary' && (blocksToDecide ?? Infinity) <= blocks,
+    )
+  )
+}
+
 /** Whether the primary metrics have shown a change, or have ruled out the margin while no row looks worse. */
 export function isDecided(look: Look, failures: FailureCounts): boolean {
   const { timings, hasRegression, hasSuspicion } = look

@@ -60,6 +60,7 @@ export async function measureBlocks(plan: Plan, built: BuiltSides, turn: Turn): 
   const request = {
     blocksMax: isTimeLimited ? Number.POSITIVE_INFINITY : (sequential?.looks[0] ?? set.planned),
     announce,
+    footprint: plan.footprint,
     startBeside: turn.kind === 'first' ? turn.startBeside : undefined,
   }
   const first =
@@ -84,7 +85,7 @@ export async function measureBlocks(plan: Plan, built: BuiltSides, turn: Turn): 
   const deadline = deadlineFor(plan, turn, pairing, roundMs, builtAtMs)
   if (deadline && runner.needsMore)
     observer.note(
-      `A round takes about ${roughly(roundMs)}, and the command at most ${roughly(deadline.totalMs)} in all.`,
+      `A round takes about ${roughly(runner.lastRoundMs)}, and the command at most ${roughly(deadline.totalMs)} in all.`,
     )
   if (deadline === undefined) await runner.runUpTo(set.planned)
   else await runUntil(deadline, runner, pairing, plan)
@@ -190,6 +191,7 @@ function newDesign(plan: Plan, turn: Turn, sides: Sides): Omit<BlockSet, SideNam
     seed: plan.seed,
     ...looksOf(plan, stageOf(plan, turn), sides),
     ...(turn.kind === 'first' && turn.lacksValgrind && { lacksValgrind: true }),
+    ...(turn.kind === 'first' && plan.footprint?.rtt && { lastRun: plan.footprint.rtt }),
     blocks: [],
   }
 }

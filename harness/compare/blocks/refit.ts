@@ -5,15 +5,18 @@ import { TOO_FEW_MESSAGES } from '../../../analysis/metrics/inference/cycles-by-
 import { samplesFor } from '../../../analysis/metrics/undecidable.ts'
 import type { RttSource } from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { footprintOf } from '../../../analysis/run/footprint-of.ts'
 import type { BlockRunOptions } from '../../measurements/block-run-options.ts'
 import { failedAlone } from './block-trials.ts'
-import { isOverloaded, type Load } from './capacity.ts'
+import { carriesLarger, isOverloaded, type Load } from './capacity.ts'
 import { type MeasuredRound, type Pairing, recordsOf } from './round.ts'
 import {
   asksForTail,
   DURATION_MS,
+  durationForMedian,
   durationForMetrics,
   type Fitting,
+  meanSampleRateOf,
   sampleRateOf,
 } from './sizing.ts'
 
@@ -24,6 +27,7 @@ export type Choice = {
   readonly mayShield: boolean
   /** The size before the cluster was made larger. */
   readonly grownFrom?: number
+  readonly hasMoreMessages?: true
   readonly isLengthened?: true
 }
 
@@ -39,6 +43,9 @@ export type Tried = Fitting & {
 
 /** Blocks that cannot overlap get their samples from more members, if they have too few for a p99 in 20 s and start quickly. */
 const LARGER = { nodes: 16, samplesPerS: 20, overheadMs: 10_000 }
+
+/** If fewer runs lack their RTT, their blocks are replaced sooner than the round is repeated. */
+const LACKING_SHARE_MAX = 1 / 8
 
 /** Undefined if the round is kept. */
 export function refit(tried: Tried): Refit | undefined {
@@ -119,25 +126,44 @@ function commonSource(tried: Tried, records: readonly RunRecord[]): Refit | unde
   return { choice: changed(tried, { isRttFromPackets: true }), reason }
 }
 
-/** Members that probe every few seconds have no RTT in a short run, because their probes cannot be recognized. */
+/**
+ * Members that probe every few seconds have no median RTT in a short run, or their probes cannot be recognized in it. If some of the
+ * base's runs have recognized them, all later runs time that kind.
+ */
 function moreMessages(tried: Tried, records: readonly RunRecord[]): Refit | undefined {
-  const { choice, sizing } = tried
-  const isLacking = records.some(({ rttWithheld }) => rttWithheld === TOO_FEW_MESSAGES)
-  const mayLengthen =
-    sizing.includes('durationMs') && choice.runOptions.durationMs < DURATION_MS.max
-  if (!isLacking || !mayLengthen) return undefined
+  const { choice, sizing, round } = tried
+  const { durationMs, timedChoice } = choice.runOptions
+  const isUntimed = timedChoice !== undefined && 'withheld' in timedChoice
+  if (!sizing.includes('durationMs') || choice.hasMoreMessages || isUntimed) return undefined
+  const shareOf = (holds: (record: RunRecord) => unknown): number =>
+    records.filter(holds).length / records.length
+  const areUnrecognized =
+    shareOf(({ rttWithheld }) => rttWithheld === TOO_FEW_MESSAGES) > LACKING_SHARE_MAX
+  const lackMedian =
+    shareOf(({ rtt }) => rtt && rtt.count < samplesFor('rtt.p50')) > LACKING_SHARE_MAX
+  const longerMs = Math.max(
+    areUnrecognized ? DURATION_MS.max : 0,
+    lackMedian ? durationForMedian(choice.runOptions, meanSampleRateOf(records)) : 0,
+  )
+  if (longerMs <= durationMs) return undefined
+  const ofBase = round.blocks
+    .flat()
+    .flatMap(({ trial, record }) => (trial.arm === 'base' && record) || [])
+  const [found] = ofBase.flatMap((record) => (record.rtt && footprintOf(record)?.timed) || [])
+  const options = { durationMs: longerMs, timedChoice: timedChoice ?? found }
   const reason = 'The members probe too seldom for runs of this length, so they are made longer.'
-  return { choice: changed(tried, { durationMs: DURATION_MS.max }), reason }
+  return { choice: { ...changed(tried, options), hasMoreMessages: true }, reason }
 }
 
 function moreSamples(tried: Tried, records: readonly RunRecord[]): Refit | undefined {
-  const { choice, pairing, round, sizing, metrics } = tried
+  const { choice, pairing, round, sizing, metrics, load } = tried
   const { nodes, isDuet } = pairing.runOptions
   const samplesPerS = sampleRateOf(records)
   if (samplesPerS === 0) return undefined
   const mayGrow = sizing.includes('nodes') && !choice.grownFrom && nodes < LARGER.nodes
   const isWorthIt = samplesPerS < LARGER.samplesPerS && round.overheadMs < LARGER.overheadMs
-  if (mayGrow && isWorthIt && (!isDuet || asksForTail(metrics))) {
+  const isCarried = load !== undefined && carriesLarger(pairing, load, LARGER.nodes)
+  if (mayGrow && isWorthIt && isCarried && (!isDuet || asksForTail(metrics))) {
     const reason = `Members give few samples, so each cluster has ${LARGER.nodes}; --nodes sets another size.`
     return { choice: { ...changed(tried, { nodes: LARGER.nodes }), grownFrom: nodes }, reason }
   }

@@ -1,6 +1,7 @@
 /** Measures the blocks of a comparison or of one step of a bisection in rounds, saves them, and stops at a verdict. */
 
 import { BLOCKS_MIN } from '../../../analysis/compare/metrics/judge.ts'
+import { FIRST_LOOK } from '../../../analysis/compare/metrics/sequential.ts'
 import { isSuspected } from '../../../analysis/judgement/failures/failed-runs.ts'
 import { neverStarts } from '../../../analysis/judgement/failures/run-failures.ts'
 import { findingOf } from '../../../analysis/judgement/findings/assess-run.ts'
@@ -97,6 +98,11 @@ export class BlockRunner {
     const { runOptions } = this.#pairing
     const runsMs = runsMsOf(runOptions, this.#durationMs)
     return runsMs + Math.min(this.#overheadMs, runOptions.warmupMs + runsMs)
+  }
+
+  /** The time of the last round without a repeat, however long its start took. */
+  get lastRoundMs(): number {
+    return runsMsOf(this.#pairing.runOptions, this.#durationMs) + this.#overheadMs
   }
 
   /** Saves and judges the round that `measureFirstRound` has kept. `replan` is called in between, when `roundMs` is known. */
@@ -198,10 +204,13 @@ export class BlockRunner {
     if (runs.every(({ rejected }) => rejected.length === 0)) this.#overheadMs = round.overheadMs
     if (!fitting?.sizing.includes('durationMs')) return
     const hasNotStarted = runs.some(({ record }) => record && findingOf(record, 'not-formed'))
+    const { runOptions } = this.#pairing
+    // The time of the first look has been announced, and a clear change needs no more precision.
+    const longestMs = this.#next < FIRST_LOOK ? runOptions.durationMs : undefined
     this.#durationMs =
       records.length === 0 && hasNotStarted
         ? START_ONLY_MS
-        : nextDurationMs(this.#pairing.runOptions, records, this.#overheadMs, fitting.metrics)
+        : nextDurationMs(runOptions, records, this.#overheadMs, fitting.metrics, longestMs)
   }
 
   #show(blocks: readonly MeasuredBlock[], planned: number, expectedMs: number | undefined): void {

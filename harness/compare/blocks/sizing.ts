@@ -4,10 +4,11 @@
  */
 
 import { getPriority } from 'node:os'
-import { median } from 'simple-statistics'
+import { mean, median } from 'simple-statistics'
 import { BETWEEN_STARTS, medianErrorOf } from '../../../analysis/compare/metrics/block-weights.ts'
 import { PAIRS_MIN } from '../../../analysis/metrics/inference/inferred-cycle.ts'
 import { samplesFor } from '../../../analysis/metrics/undecidable.ts'
+import type { RunFootprint } from '../../../analysis/records/run-footprint.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { busySettings } from '../../capture/target/target-or-cluster.ts'
 import { takesProbeInterval } from '../../cluster/processes/cluster-options.ts'
@@ -31,6 +32,11 @@ export const DURATION_MS = { min: 5000, first: 10_000, max: 30_000 }
 const SAMPLES_SPARE = { forP99: 1.05, forNamed: 1.25 }
 /** With fewer probes, a run may have no RTT, because they cannot be told from other messages. */
 const PROBES_MIN = 3 * PAIRS_MIN
+/**
+ * A p50 needs six samples. If ten are expected, one run in 15 has fewer even if the probes come at random. Runs that take turns cost
+ * twice the time, and make do with eight. Either may exceed `DURATION_MS.max`, up to the time for which the inference keeps its messages.
+ */
+const FOR_MEDIAN = { samples: 10, samplesInTurns: 8, msMax: 110_000 }
 /** A verdict waits for the end of its round. Runs of this share of the best length need at most 5 % more time for the same precision. */
 const SHARE_OF_BEST = 2 / 3
 /** The two processes of the background traffic use a tenth of a core, which must stay within a quarter of a CPU quota. */
@@ -45,6 +51,7 @@ export type Fitting = {
 /** What `chooseSurroundings` and the first round choose, besides the options of `Sizing`. */
 const CHOSEN = [
   'isRttFromPackets',
+  'timedChoice',
   'backgroundTraffic',
   'shield',
   'defersTelemetry',
@@ -85,14 +92,35 @@ export function beforeSizing(
   }
 }
 
-/** Where we set the probe interval, the rate of samples is known before the first round, which then needs to last only for a p99. */
-export function withFirstDuration({ builds, runOptions }: Sides, sizing: Sizing): BlockRunOptions {
+/**
+ * The rate of samples is known before the first round where we set the probe interval, or where `run` has measured it. The round
+ * then lasts for a p99 if that is quick, and in any case for a p50.
+ */
+export function withFirstDuration(
+  { builds, runOptions }: Sides,
+  sizing: Sizing,
+  footprint?: RunFootprint,
+): BlockRunOptions {
   const { nodes, protocol, updates, peers } = runOptions
   const sides = SIDES.map((side) => settingsOfSide(builds, side, protocol))
   const isRateKnown = sides.every(takesProbeInterval) && !updates && !peers
-  if (!sizing.includes('durationMs') || !isRateKnown) return runOptions
+  if (!sizing.includes('durationMs')) return runOptions
+  if (!isRateKnown) {
+    const neededMs = durationForMedian(runOptions, nodes * (footprint?.perMember.samplesPerS ?? 0))
+    return { ...runOptions, durationMs: Math.max(runOptions.durationMs, neededMs) }
+  }
   const intervalMs = Math.max(...sides.map((side) => side.protocol.probeIntervalMs))
   return { ...runOptions, durationMs: durationForP99((1000 * nodes) / intervalMs) }
+}
+
+/** 0 without samples. */
+export function durationForMedian(
+  { isDuet }: Pick<BlockRunOptions, 'isDuet'>,
+  samplesPerS: number,
+): number {
+  if (samplesPerS === 0) return 0
+  const samples = isDuet ? FOR_MEDIAN.samples : FOR_MEDIAN.samplesInTurns
+  return Math.min(FOR_MEDIAN.msMax, 1000 * Math.round(samples / samplesPerS))
 }
 
 function durationForP99(samplesPerS: number): number {
@@ -167,6 +195,12 @@ export function sampleRateOf(records: readonly RunRecord[]): number {
   return rates.length === 0 ? 0 : Math.min(...rates)
 }
 
+/** The same for all runs that have an RTT together. Among runs with few samples, the fewest are a matter of chance. */
+export function meanSampleRateOf(records: readonly RunRecord[]): number {
+  const rates = records.flatMap(({ rtt, durationS }) => (rtt?.count ? rtt.count / durationS : []))
+  return rates.length === 0 ? 0 : mean(rates)
+}
+
 /** How long a run must be for the `metrics` that the user named. 0 if there are no samples. */
 export function durationForMetrics(
   records: readonly RunRecord[],
@@ -182,14 +216,16 @@ export function durationForMetrics(
  *
  * A block of T seconds has the variance b² + w²/T, where b is the scatter between starts and w the sampling error of one second. A
  * round takes S + T. Their product, the time to a given precision, is least at T = √S · w/b. So programs that probe slowly or start
- * slowly get longer runs. The lengths do not depend on the difference between the sides, and so leave its test valid.
+ * slowly get longer runs, up to `longestMs`. The lengths do not depend on the difference between the sides, and so leave its test valid.
  */
 export function nextDurationMs(
-  { durationMs }: BlockRunOptions,
+  options: BlockRunOptions,
   all: readonly RunRecord[],
   overheadMs: number,
   metrics: readonly string[],
+  longestMs = DURATION_MS.max,
 ): number {
+  const { durationMs, timedChoice } = options
   const records = all.filter(({ rtt }) => rtt?.count)
   const samplesPerS = sampleRateOf(records)
   if (samplesPerS === 0) return durationMs
@@ -197,10 +233,11 @@ export function nextDurationMs(
     records.map((record) => (medianErrorOf(record) ?? 1) * Math.sqrt(2 * record.durationS)),
   )
   const bestS = (Math.sqrt(overheadMs / 1000) * errorOfSecond) / BETWEEN_STARTS
-  const wantedS = Math.max(SHARE_OF_BEST * bestS, PROBES_MIN / samplesPerS)
+  const wantedS = Math.max(SHARE_OF_BEST * bestS, timedChoice ? 0 : PROBES_MIN / samplesPerS)
   return Math.max(
     durationForP99(samplesPerS),
-    Math.min(DURATION_MS.max, 1000 * Math.round(wantedS)),
+    durationForMedian(options, meanSampleRateOf(records)),
+    Math.min(DURATION_MS.max, longestMs, 1000 * Math.round(wantedS)),
     durationForMetrics(records, metrics),
   )
 }

@@ -31,7 +31,7 @@ import {
   type MeasuredBlock,
   primaryMetrics,
 } from './block-set.ts'
-import { isDecided, lookAt, rulesOutWorse } from './look.ts'
+import { hintsAtGain, isDecided, lookAt, mayDecideWith, rulesOutWorse } from './look.ts'
 import { runsMsOf } from './sizing.ts'
 
 /** With the warm-up and the explanation, a comparison then takes about five minutes at most. */
@@ -155,8 +155,13 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
     const measurable = primary.filter((id) => !isMostlySpoiled(comparedRuns(complete), id))
     const look = lookAt(complete, lookOptions(set, measurable))
     if (isDecided(look, failures)) return 'decided'
-    // Without an RTT, only a regression can still become the verdict.
-    if (rttPreventedBy(comparedRuns(complete), primary) && rulesOutWorse(look)) return 'decided'
+    // A machine that allows no RTT leaves only a regression as a verdict. For a program without one, a gain in CPU use is one too.
+    const obstacle = rttPreventedBy(comparedRuns(complete), primary)
+    const awaitsGain = obstacle === 'program' && hintsAtGain(look)
+    if (obstacle && rulesOutWorse(look) && !awaitsGain) return 'decided'
+    // A slow subject's last blocks are beyond the budget, and so must have a prospect.
+    const isSlow = sequential.budgetMs === undefined && set.planned === DEFAULT_BLOCKS_MIN
+    if (isSlow && !isSuspected(failures) && !mayDecideWith(look, 2 * set.planned)) return 'budget'
   }
   const isBudgetSpent = elapsedMs + blockMs > (sequential.budgetMs ?? DEFAULT_BUDGET_MS)
   const hasEnough = sequential.budgetMs !== undefined || complete.length >= DEFAULT_BLOCKS_MIN

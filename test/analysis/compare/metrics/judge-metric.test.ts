@@ -62,6 +62,23 @@ describe('a secondary metric', () => {
     )
   })
 
+  test('may rise with the pace of probes that a shorter RTT has brought, if it is a rate', () => {
+    const verdictWith = (change: number, id: string) => {
+      const { verdict, ...estimate } = metric(change, { metric: id, scale: 'ratio', margin: 0.05 })
+      const tested = [{ estimate, judgement: { verdict } }]
+      return judgeEstimates(tested, { design: 'interleaved', primary: [] }, { pace: 1.5 })[0]
+        .verdict
+    }
+    assert.deepEqual(
+      [
+        verdictWith(0.5, 'cpu.perAgent'),
+        verdictWith(0.6, 'cpu.perAgent'),
+        verdictWith(0.5, 'memory.perAgent'),
+      ],
+      [OPEN, WORSE, WORSE],
+    )
+  })
+
   test('improves by rising if higher is better', () => {
     const verdicts = [20, -20].map((change) => verdictOf(metric(change, { better: 'higher' })))
     assert.deepEqual(verdicts, [BETTER, WORSE])

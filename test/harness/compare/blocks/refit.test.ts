@@ -88,3 +88,33 @@ test('a first round with too few messages for an RTT is made longer once, unless
     [30_000, undefined, undefined, undefined],
   )
 })
+
+/** The options after a serial round whose two runs had this many samples, with this load. */
+function optionsAfter(counts: number[], sizing: string[], load = { cores: 0, bytes: 0 }) {
+  const runOptions = { nodes: 4, durationMs: 10_000 }
+  const block = counts.map((count, at) => ({
+    trial: { arm: ['base', 'candidate'][at] },
+    record: { ...RECORD, durationS: 10, rtt: { ...RECORD.rtt, count } },
+    rejected: [],
+  }))
+  const tried = { sizing, metrics: [], choice: { runOptions }, pairing: { runOptions }, load }
+  return refit({ ...tried, round: { blocks: [block], overheadMs: 0 } })?.choice.runOptions
+}
+
+test('runs without a median are made as long as their rate needs', () => {
+  const lengths = [
+    [4, 4],
+    [8, 8],
+  ].map((counts) => optionsAfter(counts, ['durationMs'])?.durationMs)
+  assert.deepEqual(lengths, [20_000, undefined])
+})
+
+test('a cluster is made larger only if the machine carries it', () => {
+  const loads = [
+    { cores: 0.01, bytes: 1 },
+    { cores: availableParallelism(), bytes: 1 },
+    { cores: 0.01, bytes: 2 ** 50 },
+  ]
+  const sizes = loads.map((load) => optionsAfter([8, 8], ['nodes'], load)?.nodes)
+  assert.deepEqual(sizes, [16, undefined, undefined])
+})

@@ -3,6 +3,7 @@ import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { availableParallelism } from 'node:os'
 import { test } from 'node:test'
+import { blockStartMs } from '../../../../harness/compare/blocks/admission.ts'
 import { blocksAtOnceFor, hasRoomForUntimed } from '../../../../harness/compare/blocks/capacity.ts'
 import {
   beforeSizing,
@@ -51,6 +52,31 @@ test('the first round is shorter only if the probe interval that we set gives a 
   assert.equal(firstMs(FIXED_INTERVAL, 50), 10_000)
   assert.equal(firstMs(AGENT, 50, { peers: { count: 100 } }), 10_000)
   assert.equal(firstMs(AGENT, 50, {}, []), 10_000)
+})
+
+test('the first round gets the samples for a median, at the rate that run has measured', () => {
+  const firstMs = (intervalS: number, isDuet = true) =>
+    withFirstDuration(sidesOf(FIXED_INTERVAL, { durationMs: 10_000, isDuet }), ['durationMs'], {
+      perMember: { samplesPerS: 1 / intervalS },
+    }).durationMs
+  assert.deepEqual(
+    [firstMs(1), firstMs(10), firstMs(10, false), firstMs(600)],
+    [10_000, 25_000, 20_000, 110_000],
+  )
+})
+
+test('a heavy start takes as long as that of the first block, and other work slows a light one', () => {
+  const load = { startCpuS: 1, cores: 0, machineShare: 0 }
+  const startMs = (more: object, shield = false) =>
+    blockStartMs({ nodes: 4, shield }, { ...load, ...more }, 60_000)
+  assert.deepEqual(
+    [
+      startMs({ machineShare: 1 }) / startMs({}),
+      startMs({ machineShare: 1 }, true) / startMs({}),
+      startMs({ startCpuS: 20 }),
+    ],
+    [2, 1, 60_000],
+  )
 })
 
 test('background traffic is only for the median of members with a fixed interval, within a CPU quota', async (t) => {

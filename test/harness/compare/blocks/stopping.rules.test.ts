@@ -52,6 +52,12 @@ describe('a sequential comparison', () => {
     { 8000: undefined, 8001: 'budget' },
   )
 
+  test('of a slow subject ends at its first look, if the blocks beyond the budget could not decide', () => {
+    const slow = { planned: 10, sequential: { looks: [8, 10] } }
+    const nearlyEqual = (block: number) => (block % 2 ? 1.06 : 1 / 1.06)
+    assert.deepEqual([reason(8, noisy, slow), reason(8, nearlyEqual, slow)], ['budget', undefined])
+  })
+
   test('ends at its first look if the changed code was not built', () => {
     const files = [{ path: 'member', origin: 'prebuilt', digest: 'same' }]
     const executed = { base: { code: 'old', files }, candidate: { code: 'new', files } }
@@ -161,4 +167,26 @@ describe('a first round that is larger than the later ones', () => {
       'decided',
     )
   })
+})
+
+test('without an RTT, timing waits for a gain in CPU use that it has a hint of', () => {
+  const run = (perAgent: number) => ({
+    ...SAMPLE,
+    rtt: null,
+    rttWithheld: 'only gossip',
+    cpu: { ...SAMPLE.cpu, perAgent },
+  })
+  const reasonWith = (ratio: number) => {
+    const blocks = times(8, (block) => ({
+      block,
+      first: 'base',
+      problems: [],
+      base: run(0.01),
+      candidate: run(0.01 * ratio * (block % 2 ? 1.05 : 1 / 1.05)),
+    }))
+    const set = { seed: 1, planned: 20, sequential: { looks: [8, 20] }, criteria: {} }
+    const failures = { base: NO_FAILURES, candidate: NO_FAILURES }
+    return reasonToStop(set as never, { blocks, failures, elapsedMs: 0, blockMs: 1000 } as never)
+  }
+  assert.deepEqual([0.985, 0.96, 0.8].map(reasonWith), ['decided', undefined, 'decided'])
 })
