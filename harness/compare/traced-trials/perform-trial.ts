@@ -66,6 +66,7 @@ export async function performTrial(
       basePort: runOptions.basePort,
       transport: runOptions.transport,
       updates: runOptions.updates,
+      packets: { timedChoice: runOptions.timedChoice },
       seed: seedOf(set.seed, trial.round),
       phasePosition: trial.round % 2 === 0 ? (0 as const) : (1 as const),
       isVirtual: loopback === undefined && programsOf(sides).some(({ isOurs }) => !isOurs),

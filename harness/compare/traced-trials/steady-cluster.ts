@@ -75,6 +75,7 @@ export async function startSteadyCluster(
       key: false,
       launch: { ...spec.launch, withoutInlining: true },
       packets: {
+        timedChoice: spec.packets?.timedChoice,
         skipsStartUp: true,
         isUnwatched: true,
         pairs: spec.updates === undefined,
