@@ -5,7 +5,6 @@
 import type { StageName } from '../../analysis/compare/sections/checks.ts'
 import { MARGINS } from '../../analysis/judgement/margins.ts'
 import type { CompareOptions } from '../../analysis/records/comparison.ts'
-import type { RunFootprint } from '../../analysis/records/run-footprint.ts'
 import type { CostSize } from '../cost/cost-cluster.ts'
 import type { BlockRunOptions, Sizing } from '../measurements/block-run-options.ts'
 import type { Revision } from '../measurements/building/revision.ts'
@@ -56,8 +55,6 @@ interface Task extends Context, Timing {
   readonly repositoryFolder: string
   /** For sides that are not builds of our agent. */
   readonly settings: SettingsRequest
-  /** What `run` has measured of the same command in this folder. */
-  readonly footprint?: RunFootprint | undefined
   /** `--serial`. Cost runs and untimed trials then take turns too. */
   readonly isSerial: boolean
   /** Whether untimed trials may follow. */

@@ -3,6 +3,7 @@
 import { join } from 'node:path'
 import { findingOf } from '../../analysis/judgement/findings/assess-run.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
+import { footprintOf } from '../../analysis/run/footprint-of.ts'
 import { formationError } from '../cluster/formation.ts'
 import { OUTPUT_FILE } from '../cluster/processes/member-output.ts'
 import { forgetRecipe, withRecipe } from '../cluster/recipe/find-recipe.ts'
@@ -116,12 +117,14 @@ async function keepOutput(traces: string, attempt: number): Promise<void> {
 }
 
 /** Only a run is long enough to show that members print no events, or that a recipe has stopped working. */
-async function keepFindings(request: RecipeRequest, { traffic }: RunRecord): Promise<void> {
+async function keepFindings(request: RecipeRequest, record: RunRecord): Promise<void> {
   const { program } = request
+  const footprint = footprintOf(record)
   await updateKept(program, {
     isSilent: program.observed?.wasSilentFor(EVENT_WAIT_MS.short) === true,
+    ...(footprint && { footprint }),
   })
-  if (traffic?.packetsPerMemberPerSecond === 0) await forgetRecipe(request)
+  if (record.traffic?.packetsPerMemberPerSecond === 0) await forgetRecipe(request)
 }
 
 async function measureAndStore(

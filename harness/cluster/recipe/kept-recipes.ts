@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import { z } from 'zod'
+import { runFootprint } from '../../../analysis/records/run-footprint.ts'
 import { userCache } from '../../machine/files/user-cache.ts'
 import { writeWhole } from '../../machine/files/write.ts'
 import { jsonObject } from '../../machine/json-object.ts'
@@ -20,6 +21,8 @@ const kept = z.object({
   recipes: z.record(z.string(), recipe),
   /** The members printed no event in the last run. */
   isSilent: z.boolean().exactOptional(),
+  /** From the last steady run. */
+  footprint: runFootprint.exactOptional(),
 })
 
 type Kept = Omit<z.infer<typeof kept>, 'recipes'> & {

@@ -23,7 +23,7 @@ import { blockTrials, type Sides } from './block-trials.ts'
 import { type FirstRoundRequest, measureFirstRound } from './first-round.ts'
 import { type Pairing, recordsOf } from './round.ts'
 import { BlockRunner } from './run-blocks.ts'
-import { beforeSizing, runsMsOf } from './sizing.ts'
+import { beforeSizing, keptFootprint, runsMsOf } from './sizing.ts'
 import { measuringMs, planWithin } from './stopping.ts'
 
 /** The place of these blocks among the stages of their command. */
@@ -60,7 +60,7 @@ export async function measureBlocks(plan: Plan, built: BuiltSides, turn: Turn): 
   const request = {
     blocksMax: isTimeLimited ? Number.POSITIVE_INFINITY : (sequential?.looks[0] ?? set.planned),
     announce,
-    footprint: plan.footprint,
+    footprint: keptFootprint(draft),
     startBeside: turn.kind === 'first' ? turn.startBeside : undefined,
   }
   const first =
@@ -184,6 +184,7 @@ async function runUntil(
 }
 
 function newDesign(plan: Plan, turn: Turn, sides: Sides): Omit<BlockSet, SideName | 'options'> {
+  const lastRun = keptFootprint(sides)?.rtt
   return {
     schemaVersion: 1,
     id: turn.kind === 'later' ? turn.stage : plan.id,
@@ -191,7 +192,7 @@ function newDesign(plan: Plan, turn: Turn, sides: Sides): Omit<BlockSet, SideNam
     seed: plan.seed,
     ...looksOf(plan, stageOf(plan, turn), sides),
     ...(turn.kind === 'first' && turn.lacksValgrind && { lacksValgrind: true }),
-    ...(turn.kind === 'first' && plan.footprint?.rtt && { lastRun: plan.footprint.rtt }),
+    ...(lastRun && { lastRun }),
     blocks: [],
   }
 }

@@ -13,6 +13,7 @@ import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { busySettings } from '../../capture/target/target-or-cluster.ts'
 import { takesProbeInterval } from '../../cluster/processes/cluster-options.ts'
 import { mustTakeTurns } from '../../cluster/recipe/choose-network.ts'
+import { readKept } from '../../cluster/recipe/kept-recipes.ts'
 import { findCpuQuota, isWithinQuota, usableCores } from '../../machine/cpu-quota.ts'
 import { readText } from '../../machine/process-info.ts'
 import type { BlockRunOptions, Sizing } from '../../measurements/block-run-options.ts'
@@ -72,6 +73,17 @@ export function withFastProbes(
     preferred: (subject) =>
       busySettings(subject, subject.facts?.comparedIntervalMs ?? PROBE_INTERVAL_MS, 'tracing'),
   }
+}
+
+/** What the last `run` in this folder has measured, if both sides have its command and its workload. */
+export function keptFootprint({
+  builds: { base, candidate },
+  runOptions,
+}: Sides): RunFootprint | undefined {
+  const { scenario, weather, updates, peers, hosts } = runOptions
+  const isPlain = scenario === 'steady' && !weather && !updates && !peers && !hosts
+  const isOneCommand = base.program.typedCommand === candidate.program.typedCommand
+  return isPlain && isOneCommand ? readKept(base.program).footprint : undefined
 }
 
 /** The options that follow from the request alone. `settings` apply to both sides. */

@@ -209,7 +209,7 @@ describe('runs without an RTT', () => {
     const reasonFor = (timing) =>
       reasonToStop(SET, { ...SET, blocks: blocksOf(timing, ofProgram), elapsedMs: 0, blockMs: 1 })
     assert.deepEqual(
-      [{ cpu: 1.5 }, {}, { cpu: 0.97, spread: 0.06 }, { spread: 0.2 }].map(reasonFor),
+      [{ cpu: 1.5 }, {}, { cpu: 0.98, spread: 0.06 }, { spread: 0.2 }].map(reasonFor),
       ['decided', 'decided', 'decided', undefined],
     )
   })

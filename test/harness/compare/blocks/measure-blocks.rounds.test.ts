@@ -3,9 +3,11 @@ import assert from 'node:assert/strict'
 import { syncBuiltinESMExports } from 'node:module'
 import os, { availableParallelism } from 'node:os'
 import { test } from 'node:test'
+import { updateKept } from '../../../../harness/cluster/recipe/kept-recipes.ts'
 import { storedPlan } from '../../../../harness/compare/blocks/block-set.ts'
 import { performCompare } from '../../../../harness/compare/perform-compare.ts'
 import { waitFor } from '../../../../harness/machine/wait.ts'
+import { emptyCache } from '../../../support/empty-cache.ts'
 import { mockContext, NOT_CONVERGED, STARVED, withExits } from '../../../support/mock-executor.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
@@ -84,6 +86,26 @@ test('later rounds are as short as their samples allow, unless the user has set 
   }
   assert.deepEqual(await lengths({ nodes: 2 }), [10_000, 10_000, 5000, 5000])
   assert.deepEqual(await lengths({ duration: '7s' }), Array(4).fill(7000))
+})
+
+test('what run has measured of the command sizes the first round, and chooses its kind of request', async () => {
+  await using _ = await emptyCache()
+  const timed = { transport: 'udp', requestBytes: 40, replyBytes: 40 } as const
+  const firstRunWith = async (cores: number) => {
+    await using out = await temporaryFolder()
+    const command = `true ${cores} {address} {seeds}`
+    await updateKept(
+      { typedCommand: command },
+      { footprint: { timed, perMember: { samplesPerS: 0.1, cores } } },
+    )
+    const context = subject(0.01)
+    const session = { signal: context.signal, experimentContext: async () => context }
+    await performCompare([command, command], { out: out.path, blocks: 1 }, session)
+    const [{ durationMs, isDuet, timedChoice }] = context.measured()
+    return [durationMs, isDuet, timedChoice]
+  }
+  assert.deepEqual(await firstRunWith(0.0001), [25_000, true, timed])
+  assert.deepEqual(await firstRunWith(availableParallelism() / 4), [20_000, undefined, timed])
 })
 
 test('blocks do not overlap for a high percentile that the user named', async () => {
