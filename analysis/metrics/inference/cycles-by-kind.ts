@@ -20,7 +20,7 @@ import {
   type Vantage,
 } from './inferred-cycle.ts'
 import { pairLookalikes, type Schedule } from './lookalike-replies.ts'
-import { contradictsNames, isNamedProbe } from './message-names.ts'
+import { contradictsNames, isNamedProbe, namedAmong } from './message-names.ts'
 import { BY_ECHO_ALONE, BY_LINK, BY_PROBER, type Exchange } from './pair-kinds.ts'
 import { arrivalOf, isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
 import { onTimer, probeTimer } from './probe-timer.ts'
@@ -67,8 +67,10 @@ export function cyclesByKind(
 
   const kinds = chooseProbe(proven, traffic, vantage.reportedNs)
   const isNamed = kinds.some(hasNamedProbes)
-  const requests = requestsOf(kinds).filter((one) => !isNamed || isNamedProbe(one))
-  if (contradictsNames(traffic.messages, requests)) return result({ withheld: PINGS_UNANSWERED })
+  const requests = isNamed ? namedAmong(requestsOf(kinds)) : requestsOf(kinds)
+  const timed = new Set(requests)
+  if (contradictsNames(traffic.messages, isNamed ? requests.filter(isNamedProbe) : requests))
+    return result({ withheld: PINGS_UNANSWERED })
   const lacksEcho = kinds.some(({ evidence }) => evidence !== 'echo')
   const inference = vantage.hasUnknownSenders
     ? answeredCycles(requests)
@@ -76,7 +78,7 @@ export function cyclesByKind(
   if ('withheld' in inference) return result(inference)
   const otherKinds = [
     ...proven.filter((one) => !kinds.includes(one)).map(pairsOf),
-    roundTripsOf(requestsOf(kinds).filter((one) => isNamed && !isNamedProbe(one))),
+    roundTripsOf(requestsOf(kinds).filter((one) => !timed.has(one))),
   ].filter(({ length }) => length > 0)
   return result({ ...inference, areRepliesAssumed: lacksEcho, otherKinds })
 }

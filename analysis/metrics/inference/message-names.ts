@@ -45,6 +45,19 @@ export function isNamedProbe({ transfer }: Pick<Message, 'transfer'>): boolean {
   return hasProbeName(transfer.content ?? '')
 }
 
+/**
+ * The requests that call themselves probes. A binary counter just after the name can be a letter, and so hide it. Such a request still
+ * has the name in its usual place, and the usual size.
+ */
+export function namedAmong(requests: readonly Message[]): Message[] {
+  const named = new Set(requests.filter(isNamedProbe))
+  const sizes = new Set([...named].map(({ bytes }) => bytes))
+  const name = PROBE_NAME.exec([...named].at(-1)?.transfer.content ?? '')
+  const hasHiddenName = ({ bytes, transfer: { content = '' } }: Message): boolean =>
+    name !== null && sizes.has(bytes) && content.startsWith(name[0], name.index)
+  return requests.filter((one) => named.has(one) || hasHiddenName(one))
+}
+
 export function hasProbeName(content: string): boolean {
   return PROBE_NAME.test(content)
 }

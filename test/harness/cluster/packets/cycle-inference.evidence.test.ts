@@ -99,6 +99,15 @@ test('requests that grow by a byte with their counter stay one kind', () => {
   assert.deepEqual([timed, kinds.length], [[120, 1], 2])
 })
 
+test('a ping stays one when the counter after its name is a letter', () => {
+  const counted: Script = (tick) => [
+    [0, 'out', `\xabPingMessage${String.fromCharCode(45 + tick)}\xa9`],
+    [1, 'back', `\xaaAckMessage${String.fromCharCode(45 + tick)}\xa9`],
+  ]
+  const { timed, kinds } = observe(counted)
+  assert.deepEqual([timed, kinds.length], [[120, 1], 1])
+})
+
 test('eight rare probes have an RTT, and the advice gives enough for a ✓', () => {
   const rare = { periodMs: 10_000, ticks: 2 }
   const few = observe(
