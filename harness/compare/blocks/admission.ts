@@ -83,14 +83,14 @@ export function admitting(
 
 /** The time that each block adds to its round, by starting its members. The first block took `firstMs` until they listened. */
 export function blockStartMs(
-  { nodes, shield }: Pick<Pairing['runOptions'], 'nodes' | 'shield'>,
+  { nodes }: Pick<Pairing['runOptions'], 'nodes'>,
   load: StartLoad | undefined,
   firstMs: number,
 ): number {
   const cores = availableParallelism()
   const { startCpuS = 0, machineShare = 0, cores: ownCores = 0 } = load ?? {}
-  // Without real-time priority, we get the idle cores, and about half of those that other work keeps busy.
-  const busyCores = shield ? 0 : Math.max(0, Math.min(1, machineShare) * cores - ownCores)
+  // Members start at ordinary priority. They get the idle cores, and about half of those that other work keeps busy.
+  const busyCores = Math.max(0, Math.min(1, machineShare) * cores - ownCores)
   const ownMs = SIDES.length * nodes * OVERHEAD.cpuMsPerMember
   const byCpuMs = (1000 * startCpuS + ownMs) / (cores - busyCores / 2)
   // A start that is mostly computation takes as long again. Any other mostly waits, which blocks do together.

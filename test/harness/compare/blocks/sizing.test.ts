@@ -67,15 +67,10 @@ test('the first round gets the samples for a median, at the rate that run has me
 
 test('a heavy start takes as long as that of the first block, and other work slows a light one', () => {
   const load = { startCpuS: 1, cores: 0, machineShare: 0 }
-  const startMs = (more: object, shield = false) =>
-    blockStartMs({ nodes: 4, shield }, { ...load, ...more }, 60_000)
+  const startMs = (more: object) => blockStartMs({ nodes: 4 }, { ...load, ...more }, 60_000)
   assert.deepEqual(
-    [
-      startMs({ machineShare: 1 }) / startMs({}),
-      startMs({ machineShare: 1 }, true) / startMs({}),
-      startMs({ startCpuS: 20 }),
-    ],
-    [2, 1, 60_000],
+    [startMs({ machineShare: 1 }) / startMs({}), startMs({ startCpuS: 20 })],
+    [2, 60_000],
   )
 })
 
