@@ -156,13 +156,13 @@ function handOverLead(
   const timeS = (isOfWait ? 0 : handOverS) + peerS.running * (traced?.work?.schedulingShare ?? 0)
   const time = formatDurationShort(Number(timeS.toPrecision(2)))
   const other = isHandedBack ? 'waits for another to handle it' : 'another answers it'
-  const text = `one thread receives the ping and ${other}, and that hand-over costs about ${time}`
+  const text = `one thread receives the request and ${other}, and that hand-over costs about ${time}`
   return { text, timeS }
 }
 
 function siteText({ cause, share, rival }: TypicalSite, traced: TracedSites): string {
   if (isInEventLoop(cause))
-    return `the peer's event loop is idle in ${cause.call} before the ack. Look at what the ping's handler awaits, such as a lock, a worker or a timer`
+    return `the peer's event loop is idle in ${cause.call} before the reply. Look at what the request's handler awaits, such as a lock, a worker or a timer`
   const whole = cause.activity === 'waits' ? 'its wait' : 'its work'
   const part = share >= MOST ? '' : `, for ${roundedPercent(share)} of ${whole}`
   const beside =
