@@ -102,7 +102,8 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
     })
   }
   const { recognizedFormat, doubt, responseTimes } = observer
-  if (doubt)
+  // The probes of the built-in subjects have been checked against their formats.
+  if (doubt && !program.isBuiltIn)
     warnings.push(
       doubtFinding(doubt, responseTimes.requestKinds, run.plan.options.durationMs / 1000),
     )
