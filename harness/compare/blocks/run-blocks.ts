@@ -38,7 +38,13 @@ import {
 import { roundRow } from './round-row.ts'
 import { Shortages } from './shortage.ts'
 import { type Fitting, nextDurationMs, runsMsOf } from './sizing.ts'
-import { measuringMs, nextRoundSize, reasonToStop, shouldAbandon } from './stopping.ts'
+import {
+  DEFAULT_BLOCKS_MIN,
+  measuringMs,
+  nextRoundSize,
+  reasonToStop,
+  shouldAbandon,
+} from './stopping.ts'
 
 export type RunnerOptions = {
   /** Undefined if every run has the length of the options. */
@@ -204,9 +210,10 @@ export class BlockRunner {
     if (runs.every(({ rejected }) => rejected.length === 0)) this.#overheadMs = round.overheadMs
     if (!fitting?.sizing.includes('durationMs')) return
     const hasNotStarted = runs.some(({ record }) => record && findingOf(record, 'not-formed'))
-    const { runOptions } = this.#pairing
-    // The time of the first look has been announced, and a clear change needs no more precision.
-    const longestMs = this.#next < FIRST_LOOK ? runOptions.durationMs : undefined
+    const { runOptions, set } = this.#pairing
+    // The time of the first look has been announced, and the blocks of a slow subject already fill the budget.
+    const keepsLength = this.#next < FIRST_LOOK || set.planned <= DEFAULT_BLOCKS_MIN
+    const longestMs = keepsLength ? runOptions.durationMs : undefined
     this.#durationMs =
       records.length === 0 && hasNotStarted
         ? START_ONLY_MS

@@ -37,7 +37,7 @@ import { runsMsOf } from './sizing.ts'
 /** With the warm-up and the explanation, a comparison then takes about five minutes at most. */
 const DEFAULT_BUDGET_MS = 240_000
 /** The default budget is exceeded for slow subjects, which would otherwise never get a verdict. */
-const DEFAULT_BLOCKS_MIN = FIRST_LOOK + 2
+export const DEFAULT_BLOCKS_MIN = FIRST_LOOK + 2
 /** Allows for starting and stopping the members of a long run. */
 const SETUP_FACTOR = 1.5
 const BLOCKS_MAX = 1000
