@@ -47,6 +47,8 @@ const workCost = z.object({
   function: z.object({ name: z.string(), file: z.string(), line: count }).exactOptional(),
   /** The library's function or the system call that takes most of a function's time. */
   call: z.string().exactOptional(),
+  /** Set for a package, and for a function of a library that the program uses. */
+  isLibrary: z.literal(true).exactOptional(),
   share: z.number(),
 })
 export type WorkCost = z.infer<typeof workCost>
@@ -65,20 +67,33 @@ const typicalWork = z.object({
 })
 export type TypicalWork = z.infer<typeof typicalWork>
 
+/** Only for a user's own program: where the named functions are defined, such as `src/node.rs:88`, as far as that was found. */
+const sources = z.record(z.string(), z.string())
+
+/** All that the members did after the timed window. The shares are of their CPU time, and `schedulingShare` includes timers. */
+export const memberWork = typicalWork.extend({
+  sources,
+  /** Set if the profiler could not see the kernel, so that the shares leave out its time. */
+  isUserOnly: z.literal(true).exactOptional(),
+})
+export type MemberWork = z.infer<typeof memberWork>
+
 /** What the round trips after the timed window showed. */
 const tracedSites = z.object({
   roundTrips: count,
-  /** Set if they were those of a replayed ping. */
+  /** Whether they were those of a replayed ping, which only release 0.14.0 sent. */
   isReplayed: z.boolean().exactOptional(),
   work: typicalWork.exactOptional(),
-  /** Only for a user's own program: where the named functions are defined, such as `src/node.rs:88`, as far as that was found. */
-  sources: z.record(z.string(), z.string()).exactOptional(),
+  sources: sources.exactOptional(),
   /** The longest state comes first. */
   sites: z.array(typicalSite),
   /** Why the program's functions could not be seen. */
   unnamed: undivided.exactOptional(),
 })
 export type TracedSites = z.infer<typeof tracedSites>
+
+/** The two results of the tracing after a run. */
+export type RunTrace = { readonly sites?: TracedSites; readonly work?: MemberWork }
 
 /** Means over the fifth of the divided round trips that lie nearest to their median. The parts add up to `rttS`. */
 export const typicalRoundTrip = z.object({

@@ -35,7 +35,7 @@ import {
   rttAssumption,
   type segments,
 } from './round-trip.ts'
-import { storedStep, typicalRoundTrip, undivided } from './round-trip-steps.ts'
+import { memberWork, storedStep, typicalRoundTrip, undivided } from './round-trip-steps.ts'
 import { count } from './schemas.ts'
 import { slowCause } from './slow-cause.ts'
 import { mark, type memberStatus, timeline } from './timeline.ts'
@@ -354,6 +354,8 @@ const runRecord = z.object({
   undivided: undivided.exactOptional(),
   /** What a bare `compare` would have lacked in the folder of this run: a commit, `--build`, or `--start` with its credentials. */
   compareNeeds: compareNeeds.exactOptional(),
+  /** For a user's own program, with or without an RTT. */
+  memberWork: memberWork.exactOptional(),
   /** What an inferred RTT assumes, because the packets do not show it. */
   rttAssumptions: z.array(rttAssumption).exactOptional(),
   /** The other kinds of request that could be the probe, the slowest first. They cover at most two minutes of the run. */

@@ -87,6 +87,12 @@ export class TripStacks {
     return () => ({ ...trip, steps, times: parts.flatMap((part) => part()) })
   }
 
+  /** The work of all of a member's threads, inside round trips or not. */
+  askWork(member: string, period: Period): Later<StackTime[]> {
+    const samples = this.#samplesIn(this.#threadsOf(member), period)
+    return () => workIn(samples(), 'peer', 'works')
+  }
+
   take({ kind, frames, threads }: Profile): void {
     for (const { tid, tree } of threads) {
       for (const [node, samples] of tree.samples.entries()) {

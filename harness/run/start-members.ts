@@ -65,7 +65,6 @@ function clusterSpec(run: Run): ClusterSpec {
   const { options, folders, scenario, monitor, trial } = run.plan
   const { receiver, exporter } = run.captures ?? {}
   const { rttSource, commit, isSoleAgent } = options.program
-  const intercept = run.recorders.find((recorder) => recorder.intercept)?.intercept
   return {
     ...options,
     // Older builds of our agent lack these options, so no side of a comparison uses them.
@@ -91,7 +90,6 @@ function clusterSpec(run: Run): ClusterSpec {
             path: options.packets ? join(folders.traces, 'packets.pcapng') : undefined,
             exporter: options.spansOfPackets ? exporter : undefined,
             pairs: dividesRoundTrips(run),
-            ...(intercept && { intercept }),
             timedChoice: options.timedChoice,
             isUnwatched: options.partner !== undefined,
             // A parallel run records no RTT, so it needs neither cycle inference nor a common RTT source.

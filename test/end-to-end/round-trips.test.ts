@@ -70,20 +70,22 @@ describe('the round trips of another program', { skip }, () => {
     assert.ok(record.rtt.count <= 40 * record.durationS + 4)
   })
 
-  test('are replayed after the run, which names a small function and its file', async () => {
+  test('are traced after the run, which names a small function and its file', async () => {
     await using folder = await temporaryFolder()
-    const variables = 'LATE_EVERY=1 DELAY_US=100 PING_MS=200'
+    const variables = 'LATE_EVERY=1 DELAY_US=200 PING_MS=100'
     const record = await recordOf('run', 'work', folder.path, variables, '5s')
     const { isReplayed, work, sources } = record.typicalRoundTrip?.traced ?? {}
     const source = readFileSync(join(folder.path, 'member.c'), 'utf8').split('\n')
     const line = source.findIndex((text) => text.includes('void planted_work(')) + 1
     assert.deepEqual(
       [isReplayed, work?.costs[0]?.function.name, sources?.planted_work],
-      [true, 'planted_work', `member.c:${line}`],
+      [false, 'planted_work', `member.c:${line}`],
       JSON.stringify([record.typicalRoundTrip, record.undivided]),
     )
-    // Four members probe five times a second. The replayed pings are not counted.
-    assert.ok(record.rtt.count <= 20 * record.durationS + 4)
+    assert.ok(record.memberWork.costs.some((cost) => cost.function?.name === 'planted_work'))
+    // The members write down each ack, and four of them probe ten times a second. So none was sent a ping of ours.
+    const times = readTruth(join(folder.path, 'truth')).map(({ fromS }) => fromS)
+    assert.ok(times.length <= 40 * (Math.max(...times) - Math.min(...times)) + 8)
   })
 
   test('show the call and the function of a planted sleep, which the CPU profile leaves out', async () => {

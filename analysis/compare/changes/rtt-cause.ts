@@ -27,7 +27,7 @@ type Side = { readonly times: readonly Time[][]; readonly sites: readonly Map<st
 
 /** Of each side. With fewer, one stall of the machine could decide. */
 const PROBES_MIN = 5
-/** A replayed ping finds warm caches, so the same work takes less time than in a probe. A smaller growth explains too little. */
+/** The same work can take less time in a trace, as in one of release 0.14.0, whose replay found warm caches. A smaller growth explains too little. */
 const WARM_FACTOR_MAX = 5
 /** In standard errors, and as a share of the site's time in the base. Two clusters of one program can differ by a tenth. */
 const GROWTH_MIN = { errors: 3, share: 0.15 }
@@ -40,7 +40,7 @@ export function rttChangeS({ metrics = [] }: Pick<Comparison, 'metrics'>): numbe
   return baseLevel && candidateLevel ? candidateLevel - baseLevel : undefined
 }
 
-/** `addedS` is the site's part of `delayS`. Tracing and a replay change how long work takes, so that of work is scaled. */
+/** `addedS` is the site's part of `delayS`. Tracing changes how long work takes, so that of work is scaled. */
 export function rttCauseOf(explanation: Explanation, delayS: number): Comparison['rttCause'] {
   const { base = [], candidate = [] } = explanation.typicalProbes ?? {}
   if (delayS <= 0 || Math.min(base.length, candidate.length) < PROBES_MIN) return undefined

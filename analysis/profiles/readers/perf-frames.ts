@@ -45,7 +45,9 @@ export function nameStack(frames: readonly PerfFrame[]): NamedFrame[] {
     const frame = isInlined ? { ...rawFrame, object: enclosingFrame?.object ?? '' } : rawFrame
     const isInKernel = firstUserIndex < 0 || index < firstUserIndex
     const named = isInKernel ? kernelFrame(frame, index === 0) : userFrame(frame, stack.at(-1))
-    if (named !== undefined) stack.push(named)
+    // Where the kernel hides its names, one frame stands for all of its functions.
+    const isRepeated = named?.name === KERNEL_FILE && stack.at(-1)?.name === KERNEL_FILE
+    if (named !== undefined && !isRepeated) stack.push(named)
   }
   return stack
 }

@@ -19,7 +19,7 @@ export const FIXED_COSTS = {
 
 /** The names of the system calls, and of their functions in libc. The kernel's `sock_` functions show a socket behind `read` and `write`. */
 const RECEIVES =
-  /^(?:__libc_|__)?(?:recv(?:from|m?msg)?|epoll_p?wait2?|p?poll|p?select6?|sock_read_iter)$/
+  /^(?:__libc_|__)?(?:recv(?:from|m?msg)?|accept4?|epoll_p?wait2?|p?poll|p?select6?|sock_read_iter)$/
 const SENDS = /^(?:__libc_|__)?(?:send(?:to|m?msg|6)?|sock_write_iter)$/
 /** The sockets of Java, Go, Node.js and asyncio run much code of their own around those calls, and so do Java's selectors. */
 const SOCKET_API =

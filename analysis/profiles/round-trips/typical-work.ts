@@ -3,6 +3,8 @@ import { sum } from 'simple-statistics'
 import { lengthOf } from '../../metrics/latency/cause-observations.ts'
 import type { TripCost } from '../../records/profile-report.ts'
 import type { TypicalWork } from '../../records/round-trip-steps.ts'
+import type { Step } from '../../round-trips/divider.ts'
+import { roundTripOfLeg } from '../../round-trips/legs.ts'
 import type { StackTime, TracedTrip } from '../../round-trips/trip-stacks.ts'
 import { nearestToMedian } from '../../round-trips/typical.ts'
 import { ANONYMOUS } from '../../stacks/frame-name.ts'
@@ -19,6 +21,16 @@ import { STATE_FRAMES } from './trip-profile.ts'
 const MIDDLE_SHARE = 0.9
 const COSTS_MAX = 5
 const NOT_RUNNING: readonly string[] = [STATE_FRAMES.wakes, STATE_FRAMES.preempted]
+const ONLY_RUNNING = {
+  state: 'running',
+  tid: 0,
+  withoutCpuNsMax: 0,
+  queuedNs: 0,
+  isAlone: true,
+  earlierNs: 0,
+  waiter: undefined,
+  rival: undefined,
+} as const
 
 /**
  * Undefined without a sample. With `missesKernel`, running time without a sample is the kernel's. Otherwise it is the profiler's own,
@@ -28,7 +40,22 @@ export function typicalWork(
   traced: readonly TracedTrip[],
   missesKernel: boolean,
 ): TypicalWork | undefined {
-  const trips = nearestToMedian(traced, lengthOf, MIDDLE_SHARE)
+  return workOf(nearestToMedian(traced, lengthOf, MIDDLE_SHARE), missesKernel, [WAITS.other])
+}
+
+/** The same for samples from any time. Between round trips, members also wake for their timers, which is no function's cost. */
+export function wholeWork(times: readonly StackTime[]): TypicalWork | undefined {
+  const period = { fromNs: 0, toNs: 1e9 * sum(times.map(({ timeS }) => timeS)) }
+  const leg = { ...period, role: 'peer', member: '' } as const
+  const step: Step = { ...leg, ...ONLY_RUNNING }
+  return workOf([{ ...roundTripOfLeg(leg), steps: [step], times }], false, Object.values(WAITS))
+}
+
+function workOf(
+  trips: readonly TracedTrip[],
+  missesKernel: boolean,
+  scheduling: readonly string[],
+): TypicalWork | undefined {
   const times = withRankedStacks(trips).flatMap((trip) => trip.times)
   const samples = sum(times.map((one) => (one.activity === 'works' ? one.samples : 0)))
   if (samples === 0) return undefined
@@ -38,7 +65,11 @@ export function typicalWork(
   const shareOf = (costs: readonly TripCost[]): number => timeOf(costs) / timeOf(all)
   const named = (...names: string[]): TripCost[] => all.filter(({ name }) => names.includes(name))
   const isOwn = ownTestOf(trips)
-  const costs = all.filter(isChangeable).slice(0, COSTS_MAX)
+  const costs = all
+    .filter((cost) => isChangeable(cost) && !scheduling.includes(cost.name))
+    .slice(0, COSTS_MAX)
+  const frames = times.flatMap(({ stack }) => stack)
+  const libraries = new Set(frames.flatMap(({ name, layer }) => (layer === 'library' ? name : [])))
   return {
     samples,
     costs: costs.map((cost) => {
@@ -49,12 +80,13 @@ export function typicalWork(
         ...(kind !== 'function' && { activity: costName(cost, all) }),
         ...(place && { function: place }),
         ...(call && { call }),
+        ...((kind === 'package' || libraries.has(name)) && { isLibrary: true }),
         share: shareOf([cost]),
       }
     }),
     packetsShare: shareOf(named(FIXED_COSTS.packets)),
     loopShare: shareOf(named(FIXED_COSTS.loop)),
-    schedulingShare: shareOf(named(WAITS.other)),
+    schedulingShare: shareOf(named(...scheduling)),
   }
 }
 

@@ -6,35 +6,33 @@ import { type Block, presentOf, textOf } from '../../documents/document.ts'
 import { splitGrants } from '../../documents/notes.ts'
 import { formatDurationShort, plural } from '../../formatting/format.ts'
 import type {
+  MemberWork,
   TracedSites,
   TypicalRoundTrip,
   TypicalSite,
-  TypicalWork,
-  WorkCost,
 } from '../../records/round-trip-steps.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { EVENT_LOOPS, siteClause, withoutImportPath } from '../../round-trips/sites.ts'
-import { briefName, roundedPercent } from '../../stacks/graph/wording.ts'
+import { roundedPercent } from '../../stacks/graph/wording.ts'
+import { LEADS_MAX, SAMPLES, sourceText, WORTH, type WorkLead, workLeads } from './cost-text.ts'
+import { memberWorkLeads, memberWorkSentences } from './member-work-text.ts'
 
-type Lead = { readonly text: string; readonly timeS: number }
+type Lead = Omit<WorkLead, 'share'> & { readonly timeS: number }
 
 /** From this share a site names its whole row, and below it the text gives the share. */
 export const MOST = 0.6
-/** Shares of the round trip. `compare` could not confirm the removal of less than `first`, which is its default margin. */
-const WORTH = { first: 0.05, further: 0.1, inAll: 0.1 }
-const LEADS_MAX = 2
-/** One cost with fewer samples may be chance. With fewer in all, a cost of a tenth would have that few. */
-const SAMPLES = { ofCost: 8, toRank: 80 }
-const SCRIPT = /\.(?:[cm]?[jt]s|py)$/
 
-export function leadBlocks(typical: TypicalRoundTrip): Block[] {
+export function leadBlocks(typical: TypicalRoundTrip | undefined, whole?: MemberWork): Block[] {
+  const ofWhole = memberWorkSentences(whole)
+  if (typical?.traced === undefined) return presentOf([textOf(...ofWhole)])
   const { traced } = typical
-  if (traced === undefined) return []
   if (hasLittleToGain(typical)) return presentOf([textOf(littleText(typical))])
   const leads = shownLeads(typical, traced).map(({ text }) => text)
   const { unnamed } = traced
-  if (unnamed === undefined)
-    return presentOf([textOf(...(leads.length > 0 ? leads : [nothingText(traced)]))])
+  if (unnamed === undefined) {
+    const instead = isRanked(traced) || ofWhole.length === 0 ? [nothingText(traced)] : ofWhole
+    return presentOf([textOf(...(leads.length > 0 ? leads : instead))])
+  }
   const { lead, grants } = splitGrants(unnamed.advice ?? '')
   const obstacle = `functions are not named, because ${unnamed.reason}`
   if (grants.length > 0)
@@ -44,13 +42,14 @@ export function leadBlocks(typical: TypicalRoundTrip): Block[] {
 
 /** The command that follows the run of a user's own program, or a run without an RTT. */
 export function nextStep(record: RunRecord): Block | undefined {
-  const { typicalRoundTrip: typical, rtt, rttWithheld, faults, measuredUnder } = record
+  const { typicalRoundTrip: typical, memberWork, rtt, rttWithheld, faults, measuredUnder } = record
+  if (record.traffic?.packetsPerMemberPerSecond === 0) return undefined
   const isUntimed = rtt === null && rttWithheld !== undefined && faults.length === 0
   // Where the machine is the cause, the warning has its remedy.
-  if (isUntimed && measuredUnder.loopback !== 'uncaptured')
+  if (isUntimed && measuredUnder.loopback !== 'uncaptured' && memberWork === undefined)
     return textOf('to see the CPU use by function, use flamegraph in place of run')
-  if (typical?.traced?.sources === undefined) return undefined
-  const hasLead = !hasLittleToGain(typical) && shownLeads(typical, typical.traced).length > 0
+  if ((memberWork ?? typical?.traced)?.sources === undefined) return undefined
+  const hasLead = leadsToEdit(typical, memberWork).some(({ isForeign }) => !isForeign)
   const step = hasLead ? 'Next, edit the code and run' : 'To check an edit, run'
   const texts = {
     commit: 'To check an edit with swimbench compare, first commit this folder to git.',
@@ -59,6 +58,21 @@ export function nextStep(record: RunRecord): Block | undefined {
   }
   const text = record.compareNeeds ? texts[record.compareNeeds] : `${step}: swimbench compare`
   return { kind: 'text', text, isUnbroken: true }
+}
+
+/** Those that `leadBlocks` shows. */
+function leadsToEdit(
+  typical: TypicalRoundTrip | undefined,
+  whole: MemberWork | undefined,
+): Pick<Lead, 'isForeign'>[] {
+  if (typical?.traced === undefined) return memberWorkLeads(whole)
+  if (hasLittleToGain(typical)) return []
+  const leads = shownLeads(typical, typical.traced)
+  return leads.length > 0 || isRanked(typical.traced) ? leads : memberWorkLeads(whole)
+}
+
+function isRanked({ work }: TracedSites): boolean {
+  return (work?.samples ?? 0) >= SAMPLES.toRank
 }
 
 function shownLeads(typical: TypicalRoundTrip, traced: TracedSites): Lead[] {
@@ -85,14 +99,12 @@ function littleText(typical: TypicalRoundTrip): string {
   return `there is little to gain: the program's own work is ${roundedPercent(ownShare(typical))} of the round trip`
 }
 
-function nothingText({ roundTrips, work, isReplayed }: TracedSites): string {
-  if ((work?.samples ?? 0) >= SAMPLES.toRank)
-    return "the peer's work is spread out, and no function stands out"
+function nothingText(traced: TracedSites): string {
+  const { roundTrips, isReplayed } = traced
+  if (isRanked(traced)) return "the peer's work is spread out, and no function stands out"
   const trips = plural(roundTrips, 'traced round trip')
   if (isReplayed === undefined) return `no call or function stood out in ${trips}`
-  const remedy = isReplayed
-    ? 'An idle machine gives more'
-    : 'Pings could not be replayed, so for more, shorten the probe interval'
+  const remedy = isReplayed ? 'An idle machine gives more' : 'A shorter probe interval gives more'
   return `${trips} gave too few samples to name a function. ${remedy}`
 }
 
@@ -106,7 +118,8 @@ function leadsOf(typical: TypicalRoundTrip, traced: TracedSites): Lead[] {
   // A call that waits also works, and is named once.
   const waiting = sites.flatMap(({ cause }) => (cause.activity === 'waits' && cause.function) || [])
   const costs = work?.costs.filter((cost) => !waiting.includes(cost.function?.name ?? '')) ?? []
-  const ofWork = work && !isRival ? workLeads({ ...work, costs }, peerS.running, traced) : []
+  const ofCosts = work && !isRival ? workLeads({ ...work, costs }, "the peer's work", traced) : []
+  const ofWork = ofCosts.map(({ share, ...lead }) => ({ ...lead, timeS: share * peerS.running }))
   // An event loop that waits for its worker says nothing beside the worker's function.
   const isForWorker = ({ cause }: TypicalSite): boolean =>
     typical.handedOnS !== undefined && ofWork.length > 0 && !cause.function && !cause.waitsFor
@@ -121,31 +134,6 @@ function leadsOf(typical: TypicalRoundTrip, traced: TracedSites): Lead[] {
   return [...ofSites, ...ofWork, ...presentOf([handOverLead(typical, ownSites)])]
 }
 
-function workLeads(work: TypicalWork, runningS: number, traced: TracedSites): Lead[] {
-  const ofWork = (share: number): string => `${roundedPercent(share)} of the peer's work`
-  const ofCosts = work.costs.map((cost) => ({
-    share: cost.share,
-    text: `${ofWork(cost.share)} is ${costText(cost, traced)}`,
-  }))
-  const ofLoop = {
-    share: work.loopShare,
-    text: `${ofWork(work.loopShare)} is in its receive loop, or in inlined functions, which only a build with debug information names`,
-  }
-  const [largest] = ofCosts
-  const isLoopAlone = largest === undefined || largest.share < WORTH.further
-  return [...ofCosts, ...(isLoopAlone ? [ofLoop] : [])]
-    .filter(({ share }) => share * work.samples >= SAMPLES.ofCost)
-    .map(({ text, share }) => ({ text, timeS: share * runningS }))
-}
-
-function costText({ activity, function: own, call }: WorkCost, traced: TracedSites): string {
-  if (own === undefined) return activity ?? ''
-  const script = SCRIPT.test(own.file) ? `${own.file}${own.line ? `:${own.line}` : ''}` : undefined
-  const name = `${shortName(own.name)}${sourceText(own.name, traced, script)}`
-  if (activity !== undefined) return `${activity}, called from ${name}`
-  return `in ${name}${call ? `, mostly in ${shortName(call)}` : ''}`
-}
-
 /** Its cost is the time in which neither thread runs, and the work of waking one and putting the other to sleep. */
 function handOverLead(
   { handOverS, isHandedBack, peerS, traced }: TypicalRoundTrip,
@@ -153,7 +141,9 @@ function handOverLead(
 ): Lead | undefined {
   if (handOverS === undefined) return undefined
   const isOfWait = sites.some(({ state }) => state === 'asleep')
-  const timeS = (isOfWait ? 0 : handOverS) + peerS.running * (traced?.work?.schedulingShare ?? 0)
+  const { schedulingShare = 0, samples = 0 } = traced?.work ?? {}
+  const workS = schedulingShare * samples >= SAMPLES.ofCost ? peerS.running * schedulingShare : 0
+  const timeS = (isOfWait ? 0 : handOverS) + workS
   const time = formatDurationShort(Number(timeS.toPrecision(2)))
   const other = isHandedBack ? 'waits for another to handle it' : 'another answers it'
   const text = `one thread receives the request and ${other}, and that hand-over costs about ${time}`
@@ -178,24 +168,4 @@ function isInEventLoop({
   waitsFor,
 }: TypicalSite['cause']): boolean {
   return member === 'peer' && EVENT_LOOPS.test(call) && own === undefined && waitsFor === undefined
-}
-
-function sourceText(
-  name: string | undefined,
-  { sources = {} }: TracedSites,
-  known?: string,
-): string {
-  const source = Object.entries(sources).find(([one]) => one === name)?.[1] ?? known
-  return source === undefined ? '' : ` (${source})`
-}
-
-/** Without a Go import path, a Java package, or a Rust method's modules, trait and closures. The source file tells namesakes apart. */
-function shortName(name: string): string {
-  const method = /^<(?:\w+::)*(\w+)(?:<.*>)? as .*>(::\w+)/.exec(name)
-  if (method !== null) return `${method[1]}${method[2]}`
-  return briefName(
-    withoutImportPath(name)
-      .replace(/^(?:[a-z]\w*\.)+(?=[A-Z][\w$]*\.[\w<$]+>?$)/, '')
-      .replace(/(?:::\{\{?closure(?:#\d+)?\}\}?)+$/, ''),
-  )
 }

@@ -10,7 +10,7 @@ import {
   plural,
 } from '../../formatting/format.ts'
 import { findingOf } from '../../judgement/findings/assess-run.ts'
-import { adviceOnFewMessages } from '../../metrics/inference/cycles-by-time.ts'
+import { adviceOnFewMessages, NO_REPLIES } from '../../metrics/inference/cycles-by-time.ts'
 import { kindName } from '../../metrics/inference/match-kinds.ts'
 import { acksEarly, EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
 import {
@@ -76,6 +76,8 @@ function unknownRtt({ rttWithheld, measuredUnder, traffic }: RunRecord): Headlin
   if (measuredUnder.loopback === 'uncaptured') return [numberOf('RTT', 'unknown', rttWithheld)]
   if (traffic?.packetsPerMemberPerSecond === 0)
     return [numberOf('RTT', 'unknown', 'no packet was sent')]
+  // Heartbeats have no round trip that an adapter could time.
+  if (rttWithheld === NO_REPLIES) return [numberOf('RTT', 'unknown', rttWithheld)]
   const remedy = adviceOnFewMessages(rttWithheld) ?? REMEDY
   return [
     numberOf('RTT', 'unknown', rttWithheld),

@@ -32,7 +32,11 @@ export function typicalBlocks(record: RunRecord): Block[] {
   const parts = partsOfSegments(record) ?? (typical && partsOfSteps(typical, delayedAck?.p50))
   const table = parts && partsTable(parts, basisText(record))
   if (delayedAck) return presentOf([table, delayedAckBlock(delayedAck)])
-  return presentOf([table, ...(typical ? leadBlocks(typical) : []), ...undividedBlocks(undivided)])
+  return presentOf([
+    table,
+    ...leadBlocks(typical, record.memberWork),
+    ...undividedBlocks(undivided),
+  ])
 }
 
 function partsTable(parts: readonly TimedPart[], more: string | undefined): Block {

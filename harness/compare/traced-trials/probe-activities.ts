@@ -13,11 +13,11 @@ import { clamp } from '../../../analysis/statistics/clamp.ts'
 import { UserError } from '../../machine/errors.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import {
+  FREQUENCY_HZ,
   type Trace,
   type TracedCluster,
   type TraceOptions,
   traceRoundTrips,
-  withReplay,
 } from '../../profiles/round-trips/tracer.ts'
 import type { Session, Slowdown } from './session.ts'
 import type { SteadyCluster } from './steady-cluster.ts'
@@ -26,9 +26,8 @@ import type { SteadyCluster } from './steady-cluster.ts'
 const SLOW = { wanted: 12, ms: { min: 3000, max: 25_000 }, samples: 5, hz: { min: 499, max: 9973 } }
 /** For each cluster. That is enough to recognize the threads that usually answer, and the waits of idle ones. */
 const ORDINARY_PROBES = 40
-const TYPICAL = { wanted: 80, max: 1000, ms: { min: 1500, max: 5000 }, replayMs: 4000, share: 0.8 }
-/** A dozen of the members' own probes can show such a delay, and only those show the prober's part. */
-const LARGE_DELAY_S = 150e-6
+/** The recording ends when each cluster should have had the wanted number of probes, and the delay that number of samples. */
+const TYPICAL = { wanted: 80, samples: 100, max: 1000, ms: { min: 1500, max: 15_000 }, share: 0.8 }
 const RECENT_MS = 4000
 
 export async function traceSlowProbes(
@@ -68,21 +67,12 @@ export async function traceTypicalProbes(
   { delayS, probesPerS }: Slowdown,
   session: Session,
 ): Promise<TracedProbes[]> {
-  await using resources = new AsyncDisposableStack()
-  const legs = (await recentTrips(clusters)).flat().flatMap((trip) => trip.legs)
-  const own = clusters.map(tracedOf)
-  const needsOwn = delayS >= LARGE_DELAY_S && legs.some(({ role }) => role === 'prober')
-  const replay = (cluster: SteadyCluster): Promise<TracedCluster> => {
-    resources.use(cluster.excuse())
-    return withReplay(tracedOf(cluster), cluster.traffic, resources, session.signal)
-  }
-  const replayed = needsOwn ? own : await Promise.all(clusters.map(replay))
-  // Replayed pings find warm caches, so both sides get them or neither does.
-  const isReplayed = replayed.every((cluster) => cluster.replay)
-  const ownMs = clamp((1000 * TYPICAL.wanted) / probesPerS, TYPICAL.ms)
-  const traced = await trace(isReplayed ? replayed : own, session, {
+  const wanted = Math.max(TYPICAL.wanted, TYPICAL.samples / (delayS * FREQUENCY_HZ))
+  using excuses = new DisposableStack()
+  for (const cluster of clusters) excuses.use(cluster.excuse())
+  const traced = await trace(clusters.map(tracedOf), session, {
     choose: (trips) => nearestToMedian(trips.slice(-TYPICAL.max), lengthOf, TYPICAL.share),
-    durationMs: isReplayed ? TYPICAL.replayMs : ownMs,
+    durationMs: clamp((1000 * wanted) / probesPerS, TYPICAL.ms),
   })
   // The waits of idle threads and the work of a rival last as long as the round trip, whatever holds it up.
   const isOwn = ({ activity }: StackTime): boolean => activity !== 'rival'

@@ -4,7 +4,6 @@ import { UNTYPED } from '../../../analysis/compare/changes/trial-changes.ts'
 import type { MemberTrial, Period } from '../../../analysis/records/explanation.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { RoundTrip } from '../../../analysis/round-trips/legs.ts'
-import { ClusterTraffic } from '../../capture/target/replay/cluster-traffic.ts'
 import { readTraffic } from '../../cluster/members/read-traffic.ts'
 import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { memberPid } from '../../cluster/processes/member-pid.ts'
@@ -46,8 +45,6 @@ export interface SteadyCluster
   readonly members: readonly TrialMember[]
   /** Why the cluster cannot be measured: it did not converge, or its members are out of reach. */
   readonly problem: Finding | undefined
-  /** Undefined unless the cluster has a network of its own, where pings may be replayed. */
-  readonly traffic: ClusterTraffic | undefined
   /** The round trips of all members. */
   tripsIn(window: TimeWindow): Promise<RoundTrip[]>
   /** Until the result is disposed of, nothing that happens counts against a member. */
@@ -66,7 +63,6 @@ export async function startSteadyCluster(
   onListening: (pids: readonly number[]) => void = () => {},
 ): Promise<SteadyCluster> {
   const sent = new Map<string, SentTotals>()
-  const traffic = new ClusterTraffic()
   await using resources = new AsyncDisposableStack()
   const started = await startTrialCluster(
     {
@@ -79,7 +75,6 @@ export async function startSteadyCluster(
         skipsStartUp: true,
         isUnwatched: true,
         pairs: spec.updates === undefined,
-        intercept: (packet) => traffic.intercept(packet),
       },
       keepsCycles: true,
       eventWaitMs: EVENT_WAIT_MS.full,
@@ -96,8 +91,6 @@ export async function startSteadyCluster(
   // Traced members can starve the harness, so they stop before the instruments have wound down. `finish` reports any error.
   resources.use(onAbort(spec.signal, () => cluster.stop().catch(() => {})))
   probes.isWarm = true
-  const mayReplay = (started.loopback ?? 'private') === 'private' && spec.updates === undefined
-  if (mayReplay) traffic.begin(() => cluster.addresses)
   const problem = warnings.find(({ code }) => !HARMLESS_WARNINGS.includes(code))
   if (problem !== undefined) await cluster.stop()
   const members = await Promise.all(
@@ -122,7 +115,6 @@ export async function startSteadyCluster(
     members,
     problem,
     startWorkload: () => void (problem === undefined && started.startWorkload()),
-    traffic: mayReplay ? traffic : undefined,
     tripsIn: (window) => probes.flush().then(() => probes.roundTrips(window)),
     excuse: () => cluster.excuse(),
     async report() {

@@ -1,84 +1,116 @@
-/** Finds what to change in a run's typical round trip. The members are traced as they are, after the timed window. */
+/** Finds what to change in a run's members. Their real work is traced after the timed window, and they are sent nothing. */
 import { isAbsolute, relative } from 'node:path'
 import { typicalSites } from '../../../analysis/profiles/round-trips/typical-sites.ts'
-import { typicalWork } from '../../../analysis/profiles/round-trips/typical-work.ts'
+import { typicalWork, wholeWork } from '../../../analysis/profiles/round-trips/typical-work.ts'
 import type {
-  TracedSites,
+  RunTrace,
   TypicalRoundTrip,
+  TypicalWork,
   WorkCost,
 } from '../../../analysis/records/round-trip-steps.ts'
 import { largeStates } from '../../../analysis/round-trips/typical.ts'
-import type { ClusterTraffic } from '../../capture/target/replay/cluster-traffic.ts'
+import { clamp } from '../../../analysis/statistics/clamp.ts'
 import { isWithin } from '../../machine/files/read.ts'
 import { readProcess } from '../../machine/process-info.ts'
 import { runtimeOf } from '../process-runtime.ts'
 import { findDefinitions } from '../symbols/find-definitions.ts'
 import { withSubjectAsOwn } from '../symbols/own-code.ts'
 import { obstacleOf } from './profilers.ts'
-import { type TracedCluster, type TraceOptions, traceRoundTrips, withReplay } from './tracer.ts'
+import { FREQUENCY_HZ, type TracedCluster, type TraceOptions, traceRoundTrips } from './tracer.ts'
 
 type RunTracing = Required<Pick<TraceOptions, 'earlier' | 'note'>> & {
   readonly program: NonNullable<TraceOptions['program']>
-  readonly typical: TypicalRoundTrip
+  /** Undefined if no round trips were divided. */
+  readonly typical: TypicalRoundTrip | undefined
   /** See `TypicalTrip.waitsAlone`. */
   readonly waitsAlone: boolean
-  readonly traffic: ClusterTraffic | undefined
+  /** The timed window, and what one member did in each second of it. */
+  readonly timed: { readonly ms: number; readonly answers: number; readonly cpuS: number }
   readonly signal: AbortSignal
 }
 
 /** Attaching takes time for each member. */
 const MEMBERS_MAX = 4
 /** Attaching and reading take up to five seconds more. To check: `npm run bench -- causes`. */
-const DURATION_MS = 3000
+const DURATION_MS = { min: 3000, max: 15_000 }
+/** Without the right to trace context switches, only some waits in a hundred get a sample, which shows their function. */
+const WANTED = { tripSamples: 300, waits: 200, workSamples: 1500 }
 /** On a busy machine the tools take longer, and one may hang. */
-const DEADLINE_MS = 30_000
+const DEADLINE_MS = DURATION_MS.max + 30_000
 const TOO_SLOW = { reason: 'tracing took too long', advice: 'Use flamegraph in place of run.' }
 const EXITED = { reason: 'a member exited while it was traced', advice: null }
 
-/** Undefined after Ctrl-C. It never throws, because a failure costs only this explanation. */
-export async function traceTypicalTrip(
-  cluster: TracedCluster,
-  options: RunTracing,
-): Promise<TracedSites | undefined> {
+/** Empty after Ctrl-C. It never throws, because a failure costs only this explanation. */
+export async function traceRun(cluster: TracedCluster, options: RunTracing): Promise<RunTrace> {
   const signal = AbortSignal.any([options.signal, AbortSignal.timeout(DEADLINE_MS)])
-  const traced = await trace(cluster, { ...options, signal }).catch((error: unknown) => {
-    if (options.signal.aborted) return undefined
-    return { roundTrips: 0, sites: [], unnamed: signal.aborted ? TOO_SLOW : obstacleOf(error) }
+  const traced = await trace(cluster, { ...options, signal }).catch((error: unknown): RunTrace => {
+    if (options.signal.aborted) return {}
+    const unnamed = signal.aborted ? TOO_SLOW : obstacleOf(error)
+    return { sites: { roundTrips: 0, sites: [], unnamed } }
   })
+  const { sites } = traced
   const hasExit = cluster.members.some(({ pid }) => readProcess(pid)?.isZombie ?? true)
-  return traced?.roundTrips === 0 && hasExit ? { ...traced, unnamed: EXITED } : traced
+  return sites?.roundTrips === 0 && hasExit ? { sites: { ...sites, unnamed: EXITED } } : traced
 }
 
-async function trace(whole: TracedCluster, options: RunTracing): Promise<TracedSites> {
-  const { typical, traffic, program, signal } = options
-  const states = largeStates(typical)
-  await using resources = new AsyncDisposableStack()
-  const cluster = await withReplay(whole, traffic, resources, signal)
+async function trace(cluster: TracedCluster, options: RunTracing): Promise<RunTrace> {
+  const { typical, program } = options
+  const states = typical ? largeStates(typical) : []
   const members = cluster.members.slice(0, MEMBERS_MAX)
-  const hasGoroutines = members.some(({ pid }) => runtimeOf(pid) === 'go')
+  const runtimes = members.map(({ pid }) => runtimeOf(pid))
+  // See `Trace.work`.
+  if (typical === undefined && runtimes.includes('python')) return {}
   const result = await traceRoundTrips([{ ...cluster, members }], {
     ...options,
-    durationMs: DURATION_MS,
+    ...durationsOf(options, members.length),
     // Long work may be that of a lock's holder.
     hasWaits: states.length > 0,
     withOwners: (profile) => withSubjectAsOwn(profile, program.name),
   })
   const trips = (result.clusters[0]?.trips ?? []).filter(({ steps }) => steps.length > 0)
   const unnamed = result.unnamed ?? result.undivided
+  const hasGoroutines = runtimes.includes('go')
   const sites = typicalSites(trips, { states, waitsAlone: options.waitsAlone, hasGoroutines })
-  const work = unnamed === undefined ? typicalWork(trips, result.missesKernel === true) : undefined
+  const missesKernel = result.missesKernel === true
+  const work = unnamed === undefined ? typicalWork(trips, missesKernel) : undefined
+  const whole = result.unnamed === undefined ? wholeWork(result.work ?? []) : undefined
+  const costs = [work, whole].flatMap((one) => one?.costs ?? [])
   const names = [
     ...sites.flatMap(({ cause }) => cause.function ?? []),
-    ...(work?.costs ?? []).flatMap((cost) => cost.function?.name ?? []),
+    ...costs.flatMap((cost) => cost.function?.name ?? []),
   ]
+  const sources = program.isBuiltIn ? undefined : findDefinitions(names, process.cwd())
+  const seen = missesKernel ? ({ isUserOnly: true } as const) : {}
   return {
-    roundTrips: trips.length,
-    isReplayed: cluster.replay !== undefined,
-    sites,
-    ...(work && { work: { ...work, costs: work.costs.map(withRelativeFile) } }),
-    ...(!program.isBuiltIn && { sources: findDefinitions(names, process.cwd()) }),
-    ...(unnamed && { unnamed }),
+    sites: {
+      roundTrips: trips.length,
+      isReplayed: false,
+      sites,
+      ...(work && { work: withRelativeFiles(work) }),
+      ...(sources && { sources }),
+      ...(unnamed && { unnamed }),
+    },
+    ...(whole && sources && { work: { ...withRelativeFiles(whole), sources, ...seen } }),
   }
+}
+
+/** The tracing lasts until the round trips should have given enough samples, or else all work. It is no longer than the run. */
+function durationsOf(
+  { typical, timed, program }: RunTracing,
+  members: number,
+): Required<Pick<TraceOptions, 'durationMs' | 'workMs'>> {
+  const msFor = (wanted: number, perS: number): number => (1000 * wanted) / (members * perS)
+  const workMs = program.isBuiltIn ? 0 : msFor(WANTED.workSamples, timed.cpuS * FREQUENCY_HZ)
+  const tripsMs = (one: TypicalRoundTrip): number =>
+    largeStates(one).some((state) => state !== 'running')
+      ? msFor(WANTED.waits, timed.answers)
+      : msFor(WANTED.tripSamples, timed.answers * one.peerS.running * FREQUENCY_HZ)
+  const wantedMs = Math.min(typical ? tripsMs(typical) : workMs, timed.ms)
+  return { durationMs: clamp(wantedMs, DURATION_MS), workMs }
+}
+
+function withRelativeFiles(work: TypicalWork): TypicalWork {
+  return { ...work, costs: work.costs.map(withRelativeFile) }
 }
 
 /** A script's frames have its whole path. */

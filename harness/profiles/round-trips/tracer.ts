@@ -1,21 +1,20 @@
 /**
  * Records what members do inside their round trips, for `run`, `flamegraph` and `compare`. A profiler records samples and waits on
  * the probes' clock, beside the context switches that say which thread had each probe. Only the samples of those threads and times
- * are kept. A member's own probes are too few to rank small work, so one captured ping is replayed where that is possible.
+ * are kept, and on request those of all the members' work. Only `flamegraph` adds a replay of captured pings.
  */
 import type { Undivided } from '../../../analysis/records/round-trip-steps.ts'
 import { Divider } from '../../../analysis/round-trips/divider.ts'
 import { type RoundTrip, roundTripOfLeg } from '../../../analysis/round-trips/legs.ts'
 import type { StretchLog } from '../../../analysis/round-trips/stretch-log.ts'
 import {
+  type StackTime,
   type TracedTrip,
   TripStacks,
   withCallersShared,
   withoutWaitsForReader,
 } from '../../../analysis/round-trips/trip-stacks.ts'
 import type { Profile } from '../../../analysis/stacks/profile.ts'
-import { choosePings } from '../../capture/target/replay/choose-pings.ts'
-import type { ClusterTraffic } from '../../capture/target/replay/cluster-traffic.ts'
 import type { PingReplay } from '../../capture/target/replay/ping-replay.ts'
 import { type Member, type Target, targetOfAll } from '../../capture/target/target.ts'
 import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
@@ -44,6 +43,8 @@ export type TraceOptions = ProfilerChoice & {
   readonly program: Target['program']
   readonly frequencyHz?: number
   readonly durationMs: number
+  /** For so long from the start, all of the members' samples are kept too. */
+  readonly workMs?: number
   /** Chooses those of one cluster that get their stacks. Default: the latest. */
   readonly choose?: (trips: readonly RoundTrip[]) => readonly RoundTrip[]
   /** It has divided round trips of the same members. A few traced ones are not enough to recognize a pool. */
@@ -58,6 +59,8 @@ export type TraceOptions = ProfilerChoice & {
 export type Trace = {
   /** For each cluster, the number of its round trips, and the chosen ones. Empty if nothing was recorded. */
   readonly clusters: readonly { readonly count: number; readonly trips: readonly TracedTrip[] }[]
+  /** The samples of `workMs`. py-spy gives none, because it cannot tell a running thread from a sleeping one. */
+  readonly work?: readonly StackTime[]
   /** The profiler took no samples while the members ran in the kernel. */
   readonly missesKernel?: boolean
   /** Why there are no context switches. */
@@ -66,42 +69,10 @@ export type Trace = {
   readonly unnamed?: Undivided | undefined
 }
 
-const FREQUENCY_HZ = 9973
+export const FREQUENCY_HZ = 9973
 const TRIPS_MAX = 3000
 /** Of all clusters together. A second of it gives a hundred samples of 20 µs of work. */
 const PINGS_PER_S = 500
-/** Copies are sent at this rate and for this long, to see whether they are answered. */
-const TRIAL = { perS: 100, ms: 200 }
-/** The probes of this time tell pings from other requests. */
-const RECENT = { ns: 10e9, max: 300 }
-
-/**
- * The same cluster with a replay at one member, which alone is then profiled. It is unchanged if no ping can be sent again, or if
- * the copies are ignored. `resources` ends the replay.
- */
-export async function withReplay(
-  cluster: TracedCluster,
-  traffic: ClusterTraffic | undefined,
-  resources: AsyncDisposableStack,
-  signal: AbortSignal,
-): Promise<TracedCluster> {
-  if (traffic === undefined) return cluster
-  const recent = await cluster.tripsIn({ fromNs: nowNs() - RECENT.ns, toNs: nowNs() })
-  const cycles = recent.slice(-RECENT.max).map(({ fromNs }) => ({ sentNs: fromNs }))
-  const addresses = new Set(cluster.members.map(({ address }) => address))
-  const exchanges = traffic.log.recent.filter(({ request }) => addresses.has(request.recipient))
-  const pings = choosePings(exchanges, cycles).slice(-1)
-  const replay = resources.use(await traffic.replay(pings, cluster.members).catch(() => undefined))
-  if (replay === undefined) return cluster
-  const fromNs = nowNs()
-  replay.setRate(TRIAL.perS)
-  await waitFor(TRIAL.ms, signal)
-  replay.pause()
-  await cluster.tripsIn({ fromNs, toNs: nowNs() })
-  replay.dropUnanswered()
-  const members = replay.narrowTo(cluster.members)
-  return members.length === 0 ? cluster : { ...cluster, members, replay }
-}
 
 /** The clusters share one profiler, because perf's buffers are limited. */
 export async function traceRoundTrips(
@@ -159,6 +130,9 @@ export async function traceRoundTrips(
     count: trips.length,
     reads: choose(trips).map((trip) => stacks.ask(trip, divider.divide(trip)?.steps ?? [])),
   }))
+  const workMs = profiler?.backend === pySpy ? 0 : (options.workMs ?? 0)
+  const working = { ...window, toNs: Math.min(window.toNs, window.fromNs + workMs * 1e6) }
+  const work = workMs > 0 ? members.map(({ address }) => stacks.askWork(address, working)) : []
   const profiles = (await attached?.detach())?.seen.profiles ?? []
   for (const profile of profiles) stacks.take(options.withOwners(profile))
   const corrected = profiler?.backend === pySpy ? withoutWaitsForReader : (trip: TracedTrip) => trip
@@ -167,6 +141,7 @@ export async function traceRoundTrips(
       count,
       trips: withCallersShared(reads.map((read) => corrected(read()))),
     })),
+    work: work.flatMap((read) => read()),
     missesKernel:
       !profiles.some(({ kind }) => kind === 'wall') && !(await allowance()).may.kernelStacks,
     undivided: switches.failure,

@@ -4,7 +4,6 @@ import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Cluster } from '../../cluster/members/cluster.ts'
 import type { ReceivedEvent } from '../../cluster/members/member-rows.ts'
 import type { StartedCluster } from '../../cluster/start-cluster.ts'
-import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { RunTables } from '../../store/write-run.ts'
 import type { MeasuredProcess } from '../record/agent-life.ts'
 
@@ -16,8 +15,6 @@ export interface Recorder {
   open?(): unknown
   /** Each event, from the members' first line to their last. */
   take?(event: ReceivedEvent, process: MeasuredProcess): void
-  /** Each captured packet, before the packet observer. True keeps it from that. At most one recorder has this. */
-  intercept?(packet: SeenPacket): boolean
   /** The members have started. If their cluster broke while it formed, the steps up to `drain` are skipped. */
   attach?(members: Members): void
   warmUp?(members: Members): unknown

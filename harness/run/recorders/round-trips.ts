@@ -1,7 +1,8 @@
 /** Records what the members' threads do during each round trip. It has no findings, because its failure costs only the explanation. */
 
+import { sum } from 'simple-statistics'
 import type { Period } from '../../../analysis/metrics/latency/cause-observations.ts'
-import type { TracedSites, Undivided } from '../../../analysis/records/round-trip-steps.ts'
+import type { RunTrace, Undivided } from '../../../analysis/records/round-trip-steps.ts'
 import { Divider } from '../../../analysis/round-trips/divider.ts'
 import type { ExchangeLog } from '../../../analysis/round-trips/legs.ts'
 import { largeStates, restsOnMost, whyNotTypical } from '../../../analysis/round-trips/typical.ts'
@@ -55,8 +56,7 @@ export function roundTripsRecorder(
   let isRecording = false
   /** The reason to give if nothing is divided. A recovered run has none. */
   let obstacle: Undivided | undefined
-  let traced: TracedSites | undefined
-  let tracing: Awaited<ReturnType<typeof openTracing>> | undefined
+  let trace: RunTrace = {}
   const pass = (exchanges: ExchangeLog, isEnd: boolean): void => {
     try {
       switches.read()
@@ -77,15 +77,12 @@ export function roundTripsRecorder(
       await run.resources.use(switches).start()
       if (switches.failure !== undefined) return
       isRecording = true
-      tracing = await openTracing(run, log, packets)
-      tracing.traffic?.begin(() => run.addresses)
       run.resources.defer(() => pass(probes.exchanges, true))
       run.resources.adopt(
         setInterval(() => pass(probes.exchanges, false), PASS_MS).unref(),
         clearInterval,
       )
     },
-    intercept: (packet) => tracing?.traffic?.intercept(packet) ?? false,
     take(event) {
       if (isRecording && event.event === 'probes') log.take(event)
     },
@@ -93,11 +90,13 @@ export function roundTripsRecorder(
       switches.read()
       switches[Symbol.dispose]()
     },
-    async explain({ probes }) {
+    async explain({ probes, formation }) {
       if (!isRecording || probes === undefined) return
       pass(probes.exchanges, true)
-      traced = await tracing?.trace(probes)
+      if (formation?.kind === 'partial' && formation.isSilent) return
+      trace = await traceMembers(run, log, packets, probes)
     },
+    part: () => (trace.work ? { memberWork: trace.work } : {}),
     revise(record) {
       if (!record.rtt?.count) return record
       const typicalRoundTrip = log.typical.recorded
@@ -106,6 +105,7 @@ export function roundTripsRecorder(
         const undivided = cause ?? obstacle
         return { ...record, ...(undivided && { undivided }) }
       }
+      const traced = trace.sites
       const doubt = whyNotTypical(typicalRoundTrip, record.rtt)
       if (doubt === undefined)
         return { ...record, typicalRoundTrip: { ...typicalRoundTrip, ...(traced && { traced }) } }
@@ -120,44 +120,44 @@ function seeksLead({ plan: { options } }: Run): boolean {
   return !options.program.isBuiltIn && options.durationMs >= LEAD_RUN_MS_MIN
 }
 
-/** The function that traces the typical round trip. It returns undefined if that has nothing to explain. */
-async function openTracing(run: Run, log: RoundTripLog, packets: PacketsRecorder | undefined) {
-  const { ClusterTraffic } = await import('../../capture/target/replay/cluster-traffic.ts')
-  const { measurement, plan } = run
-  const { program, packets: savesPackets, updates } = plan.options
-  const { loopback } = plan.scenario
-  // Replayed pings stay in a network of our own, and out of a saved capture.
-  const mayReplay = (loopback ?? 'private') === 'private' && !savesPackets && !updates
-  const traffic = mayReplay ? new ClusterTraffic() : undefined
-  const trace = async (probes: ProbeLog): Promise<TracedSites | undefined> => {
-    const typical = log.typical.recorded
-    // A fault changes what members do, so the time after it does not stand for the run.
-    if (typical === undefined || run.faults.length > 0 || run.stop.aborted) return undefined
-    const isWanted = seeksLead(run) || largeStates(typical).length > 0
-    if (!isWanted || !restsOnMost(typical, measurement.cycles.rtts.totalCount)) return undefined
-    using _priority = run.comeForward()
-    packets?.conclude()
-    run.phases.enter('tracing')
-    const { traceTypicalTrip } = await import('../../profiles/round-trips/for-run.ts')
-    const members = answeringMembers(run, log)
-    const tripsIn = (window: Period) =>
-      probes.flush().then(() => probes.exchanges.answersIn(window))
-    return await run.whileTraced(() =>
-      traceTypicalTrip(
-        { members, tripsIn },
-        {
-          typical,
-          traffic,
-          program,
-          waitsAlone: log.typical.waitsAlone,
-          earlier: log.divider,
-          note: run.note,
-          signal: run.stop,
-        },
-      ),
-    )
-  }
-  return { traffic, trace }
+/** Empty if there is nothing to explain. */
+async function traceMembers(
+  run: Run,
+  log: RoundTripLog,
+  packets: PacketsRecorder | undefined,
+  probes: ProbeLog,
+): Promise<RunTrace> {
+  // A fault changes what members do, so the time after it does not stand for the run.
+  if (run.faults.length > 0 || run.stop.aborted) return {}
+  const { measurement, plan, sampler } = run
+  const { program, durationMs } = plan.options
+  const { totalCount } = measurement.cycles.rtts
+  const { recorded } = log.typical
+  const typical = recorded && restsOnMost(recorded, totalCount) ? recorded : undefined
+  if (!seeksLead(run) && (typical === undefined || largeStates(typical).length === 0)) return {}
+  using _priority = run.comeForward()
+  packets?.conclude()
+  run.phases.enter('tracing')
+  const { traceRun } = await import('../../profiles/round-trips/for-run.ts')
+  const members = answeringMembers(run, log)
+  const usages = measurement.processes.flatMap((process) => sampler.usageOf(process) ?? [])
+  const memberS = (members.length * durationMs) / 1000
+  const cpuS = sum(usages.map((usage) => usage.cpuS)) / memberS
+  const tripsIn = (window: Period) => probes.flush().then(() => probes.exchanges.answersIn(window))
+  return await run.whileTraced(() =>
+    traceRun(
+      { members, tripsIn },
+      {
+        typical,
+        timed: { ms: durationMs, answers: totalCount / memberS, cpuS },
+        program,
+        waitsAlone: typical !== undefined && log.typical.waitsAlone,
+        earlier: log.divider,
+        note: run.note,
+        signal: run.stop,
+      },
+    ),
+  )
 }
 
 function runningMembers({ measurement }: Run): RecordedMember[] {

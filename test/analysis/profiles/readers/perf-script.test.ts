@@ -222,3 +222,10 @@ test("time in the kernel's entry code is not given to the function that made the
     'm-7;write (libc.so.6);(kernel entry) ([kernel]) 1\n',
   ])
 })
+
+test('the functions of a kernel that hides their names are one frame', () => {
+  const hidden = [1, 2, 3].map((at) => `ffffffff8100000${at} [unknown] ([unknown])`)
+  const frames = [...hidden, '108d6d write (/usr/lib/libc.so.6)']
+  const profiles = parsePerfScript(`m 7 1.0: 1 cycles:\n\t${frames.join('\n\t')}\n`, { title: '' })
+  assert.equal(foldedStacks(profiles[0]).split(';').length, 3)
+})

@@ -108,3 +108,31 @@ test('a run without an RTT leads to flamegraph, unless the machine was the cause
   assert.match(stepOf(undefined), /flamegraph/)
   assert.equal(stepOf('uncaptured'), undefined)
 })
+
+const wholeOf = (work) => ({ ...typicalOf({}).traced.work, sources: {}, ...work })
+
+test('the whole CPU use gives the lead only if the round trips cannot', () => {
+  const whole = wholeOf({ costs: [{ function: { name: 'merge' }, share: 0.3 }] })
+  const said = (typical) => leadBlocks(typical, whole)[0].text
+  for (const typical of [undefined, typicalOf({}, { samples: 10 })])
+    assert.match(said(typical), /^30 % of a member's CPU use is in merge/)
+  for (const typical of [typicalOf({}), typicalOf({}, { costs: [LOGGING] })])
+    assert.doesNotMatch(said(typical), /merge/)
+  assert.deepEqual(leadBlocks(undefined, { ...whole, samples: 79 }), [])
+})
+
+test('a profiled program without an RTT is led to compare, and to an edit only of its own code', () => {
+  const cost = { function: { name: 'memberlist.decode' }, isLibrary: true, share: 0.3 }
+  const stepOf = (sources) =>
+    nextStep({
+      ...{ rtt: null, rttWithheld: 'no pairs', faults: [], measuredUnder: {} },
+      memberWork: wholeOf({ costs: [cost], sources }),
+    }).text
+  assert.match(stepOf({}), /^To check an edit.*compare$/)
+  assert.match(stepOf({ 'memberlist.decode': 'util.go:40' }), /^Next, edit.*compare$/)
+})
+
+test('the work of a hand-over counts only with enough samples', () => {
+  const times = { running: 80, asleep: 30, handOver: 30 }
+  assert.match(saidOf(times, { schedulingShare: 0.25, samples: 4 }), /costs about 30 µs/)
+})
