@@ -75,6 +75,8 @@ export const memberWork = typicalWork.extend({
   sources,
   /** Set if the profiler could not see the kernel, so that the shares leave out its time. */
   isUserOnly: z.literal(true).exactOptional(),
+  /** Set if the executable is in Cargo's folder for debug builds. */
+  isDebugBuild: z.literal(true).exactOptional(),
 })
 export type MemberWork = z.infer<typeof memberWork>
 

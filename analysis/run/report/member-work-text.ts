@@ -1,12 +1,34 @@
 /** Says what to change in the members' whole work. It is the lead without an RTT, or if the round trips gave too few samples. */
 
+import { formatDurationShort } from '../../formatting/format.ts'
 import type { MemberWork } from '../../records/round-trip-steps.ts'
+import type { RunRecord } from '../../records/run-record.ts'
 import { roundedPercent } from '../../stacks/graph/wording.ts'
 import { LEADS_MAX, SAMPLES, WORTH, type WorkLead, workLeads } from './cost-text.ts'
 
 /** From this share on, the costs that every member has explain why no function stands out. */
 const MOSTLY_FIXED = 0.5
+/** A member that handles a packet in a millisecond is slow, and no real one needs ten. */
+const SPINNING = { cores: 0.15, perPacketS: 0.01 }
 const BARE_CALL = /system call/
+
+/** For members at rest that use far more CPU time than their packets could need. */
+export function spinningSentence(record: RunRecord): string | undefined {
+  const { cpu, traffic, faults, updates, peers } = record
+  const [cores, packetsPerS] = [cpu.perAgent ?? 0, traffic?.packetsPerMemberPerSecond ?? 0]
+  const isAtRest = faults.length === 0 && !updates && !peers
+  if (!isAtRest || packetsPerS === 0 || cores < SPINNING.cores) return undefined
+  const perPacketS = cores / packetsPerS
+  if (perPacketS < SPINNING.perPacketS) return undefined
+  const time = formatDurationShort(Number(perPacketS.toPrecision(2)))
+  return `a member uses ${roundedPercent(cores)} of a core, or ${time} for each packet that it sends, so look for a loop that spins or polls`
+}
+
+export function debugBuildSentence(work: MemberWork | undefined): string | undefined {
+  return (
+    work?.isDebugBuild && 'this is a debug build, so measure a release build before you tune it'
+  )
+}
 
 /** Empty with too few samples. */
 export function memberWorkSentences(work: MemberWork | undefined): string[] {

@@ -8,6 +8,7 @@ import {
   presentOf,
   tableOfItems,
   textColumn,
+  textOf,
 } from '../../documents/document.ts'
 import { undividedBlocks } from '../../documents/undivided-blocks.ts'
 import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
@@ -17,6 +18,7 @@ import { dividedShare, whyNotTypical } from '../../round-trips/typical.ts'
 import { PURPOSE_NOUNS } from '../../round-trips/wait-purpose.ts'
 import { delayedAckBlock, leadingDelayedAck } from './delayed-ack.ts'
 import { leadBlocks, MOST } from './lead-text.ts'
+import { debugBuildSentence, memberWorkSentences, spinningSentence } from './member-work-text.ts'
 
 type TimedPart = readonly [label: string, seconds: number]
 
@@ -32,9 +34,16 @@ export function typicalBlocks(record: RunRecord): Block[] {
   const parts = partsOfSegments(record) ?? (typical && partsOfSteps(typical, delayedAck?.p50))
   const table = parts && partsTable(parts, basisText(record))
   if (delayedAck) return presentOf([table, delayedAckBlock(delayedAck)])
+  const { memberWork } = record
+  const spinning = spinningSentence(record)
+  // The work for a ping is negligible beside a spin.
+  const leads = spinning
+    ? [textOf(spinning, ...memberWorkSentences(memberWork))]
+    : leadBlocks(typical, memberWork)
   return presentOf([
     table,
-    ...leadBlocks(typical, record.memberWork),
+    ...leads,
+    textOf(debugBuildSentence(memberWork)),
     ...undividedBlocks(undivided),
   ])
 }

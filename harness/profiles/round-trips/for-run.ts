@@ -11,7 +11,7 @@ import type {
 import { largeStates } from '../../../analysis/round-trips/typical.ts'
 import { clamp } from '../../../analysis/statistics/clamp.ts'
 import { isWithin } from '../../machine/files/read.ts'
-import { readProcess } from '../../machine/process-info.ts'
+import { readCommandLine, readProcess } from '../../machine/process-info.ts'
 import { runtimeOf } from '../process-runtime.ts'
 import { findDefinitions } from '../symbols/find-definitions.ts'
 import { withSubjectAsOwn } from '../symbols/own-code.ts'
@@ -37,6 +37,7 @@ const DURATION_MS = { min: 3000, max: 15_000 }
 const WANTED = { tripSamples: 300, waits: 200, workSamples: 1500 }
 /** On a busy machine the tools take longer, and one may hang. */
 const DEADLINE_MS = DURATION_MS.max + 30_000
+const DEBUG_BUILD = /(?:^|\/)target\/(?:[^/]+\/)?debug\//
 const TOO_SLOW = { reason: 'tracing took too long', advice: 'Use flamegraph in place of run.' }
 const EXITED = { reason: 'a member exited while it was traced', advice: null }
 
@@ -80,7 +81,11 @@ async function trace(cluster: TracedCluster, options: RunTracing): Promise<RunTr
     ...costs.flatMap((cost) => cost.function?.name ?? []),
   ]
   const sources = program.isBuiltIn ? undefined : findDefinitions(names, process.cwd())
-  const seen = missesKernel ? ({ isUserOnly: true } as const) : {}
+  const isDebugBuild = members.some(({ pid }) => DEBUG_BUILD.test(readCommandLine(pid)[0] ?? ''))
+  const seen = {
+    ...(missesKernel && { isUserOnly: missesKernel }),
+    ...(isDebugBuild && { isDebugBuild }),
+  }
   return {
     sites: {
       roundTrips: trips.length,

@@ -150,7 +150,9 @@ export class VirtualMachine implements Disposable {
       return () => new Simulator(program, (one) => this.#plot?.simulate(one))
     if (name === 'unshare') return () => this.#unshare(program, runs('/switch/main.ts'))
     if (name === 'vgdb') return () => this.#vgdb(program)
-    if (name === 'find' || name === 'du') return () => program.exit(0)
+    // The shell resets access times with `find`.
+    if (name === 'find' || name === 'du' || (name === 'sh' && runs('-atime')))
+      return () => program.exit(0)
     if (name === 'flock') return () => echo(program)
     if (name in VERSIONS && /version|CLK_TCK/.test(action))
       return () => answer(program, VERSIONS[name] ?? '')

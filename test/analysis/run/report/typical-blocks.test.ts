@@ -13,7 +13,12 @@ const FSYNC = {
 function blocksOf(traced?) {
   const peerS = { waking: 10e-6, running: 490e-6, preempted: 0, asleep: 1500e-6 }
   const typicalRoundTrip = { divided: 100, rttS: 2e-3, peerS, proberS: 0, networkS: 0, traced }
-  const [table, text] = typicalBlocks({ rtt: { count: 100, p50: 2e-3 }, typicalRoundTrip })
+  const [table, text] = typicalBlocks({
+    cpu: {},
+    faults: [],
+    rtt: { count: 100, p50: 2e-3 },
+    typicalRoundTrip,
+  })
   return { rows: table.rows, text: text?.text }
 }
 
@@ -32,6 +37,8 @@ test('a delayed acknowledgement is the lead only if it is most of the round trip
   const blocksWith = (heldS: number) => {
     const peerS = { waking: 0, running: 0.042 - heldS, preempted: 0, asleep: 0 }
     return typicalBlocks({
+      cpu: {},
+      faults: [],
       rtt: { count: 100, p50: 0.042 },
       requestKinds: [{ p50: 0.042, delayedAck: { p50: heldS, heldIn: 'request' } }],
       typicalRoundTrip: { divided: 100, rttS: 0.042, peerS, proberS: 0, networkS: heldS },
