@@ -84,6 +84,22 @@ describe('a view', { skip }, () => {
     assert.deepEqual(await inEach(await pair(), './member'), ['old', 'new'])
   })
 
+  test("lacks the author's archive if that holds a source which the commit lacks", async (t) => {
+    const build = 'cc -c *.c && ar rc lib.a *.o'
+    const { root, pair } = await workshop(t, build)
+    commit(root, { 'old.c': 'int a;', '.gitignore': '*.[oa]' })
+    sh(root, `git mv old.c new.c; ${build}`)
+    assert.deepEqual(await inEach(await pair(), 'ar t lib.a'), ['old.o', 'new.o'])
+  })
+
+  test("is never given up for a build that names the author's folder", async (t) => {
+    const { root, pair } = await workshop(t, 'sh build.sh')
+    commit(root, { 'build.sh': `#!/bin/sh\ntouch ${root}/harm; false`, word: 'old' })
+    write(root, { word: 'new' })
+    await assert.rejects(pair())
+    assert.equal(existsSync(join(root, 'harm')), false)
+  })
+
   test('has the submodules that the author has, and fetches no other', async (t) => {
     const { path, root, pair, notes } = await workshop(t, 'true')
     for (const name of ['used', 'unused', 'project']) commit(join(path, name), { word: 'old' })
@@ -226,6 +242,15 @@ describe('a derived build', { skip }, () => {
     await assert.rejects(codesAfter(member('old', 'slow')), { suggestion: /--build/ })
     refuseViews()
     await assert.rejects(codesAfter(member('old', 'slow')), { suggestion: /--build/ })
+  })
+
+  test('is not trusted with a changed schema whose generated code git ignores', async (t) => {
+    const { root, codesAfter } = await measured(t, '')
+    commit(root, { 'wire.proto': 'old', '.gitignore': 'member\n*_gen.h' })
+    write(root, { 'wire_gen.h': '' })
+    await codesAfter(member('new'))
+    write(root, { 'wire.proto': 'new' })
+    await assert.rejects(codesAfter(member('new')), { message: /wire\.proto.*wire_gen\.h/ })
   })
 
   test("is not checked once it is the author's word", async (t) => {

@@ -15,6 +15,7 @@ import type { RunRecord } from '../../records/run-record.ts'
 import { EVENT_LOOPS, siteClause, withoutImportPath } from '../../round-trips/sites.ts'
 import { roundedPercent } from '../../stacks/graph/wording.ts'
 import { LEADS_MAX, SAMPLES, sourceText, WORTH, type WorkLead, workLeads } from './cost-text.ts'
+import { leadingDelayedAck } from './delayed-ack.ts'
 import { memberWorkLeads, memberWorkSentences } from './member-work-text.ts'
 
 type Lead = Omit<WorkLead, 'share'> & { readonly timeS: number }
@@ -48,8 +49,10 @@ export function nextStep(record: RunRecord): Block | undefined {
   // Where the machine is the cause, the warning has its remedy.
   if (isUntimed && measuredUnder.loopback !== 'uncaptured' && memberWork === undefined)
     return textOf('to see the CPU use by function, use flamegraph in place of run')
-  if ((memberWork ?? typical?.traced)?.sources === undefined) return undefined
-  const hasLead = leadsToEdit(typical, memberWork).some(({ isForeign }) => !isForeign)
+  const needsNoDelay = record.implementation?.command && leadingDelayedAck(record)
+  if (!needsNoDelay && (memberWork ?? typical?.traced)?.sources === undefined) return undefined
+  const hasLead =
+    needsNoDelay || leadsToEdit(typical, memberWork).some(({ isForeign }) => !isForeign)
   const step = hasLead ? 'Next, edit the code and run' : 'To check an edit, run'
   const texts = {
     commit: 'To check an edit with swimbench compare, first commit this folder to git.',

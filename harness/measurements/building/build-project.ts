@@ -10,8 +10,9 @@ import { shortList } from '../../../analysis/metrics/commit-settings.ts'
 import { CODE_FILE, type ExecutedFile } from '../../../analysis/records/executed.ts'
 import { removeUnlessUsed, useEntry } from '../../machine/files/cache-use.ts'
 import { bypassTo, writeInView } from '../../machine/files/layer.ts'
-import { isRegular, readText } from '../../machine/files/read.ts'
+import { isRegular, isWithin, readText } from '../../machine/files/read.ts'
 import { removeFolder } from '../../machine/files/write.ts'
+import { refuse } from '../../machine/option.ts'
 import { foldersAbove } from '../../machine/tool-folders.ts'
 import { variablesOf } from '../../machine/variables.ts'
 import { NoViewError } from '../../machine/views/open-view.ts'
@@ -36,7 +37,7 @@ import { chooseLocks, type Locks, readTexts } from './lock-files.ts'
 import { findMemberFiles } from './member-files.ts'
 import { describeRevision, type Revision, WORKING_TREE } from './revision.ts'
 import { openSideView, variablesInView } from './side-view.ts'
-import { viewObstacle } from './view-obstacle.ts'
+import { namesRepository, viewObstacle } from './view-obstacle.ts'
 
 export type Project = {
   readonly repository: string
@@ -86,6 +87,8 @@ type Site = Project &
   }
 
 const ATTEMPTS_MAX = 4
+/** An absolute path after `cd` or `make -C`. */
+const ENTERED = /(?:\bcd |\s-C ?)(?:"(\/[^"]*)"|'(\/[^']*)'|(\/[^\s;&|]*))/g
 /** A compiler's error at a line of source, as C, Go, Java, Rust and TypeScript print it. */
 const SOURCE_ERROR =
   /\.(?:(?:[ch]|cc|[ch]pp):\d+:\d+: error|(?:go|rs):\d+:\d+|java:\[?\d+|ts\(\d+,)/
@@ -187,6 +190,7 @@ async function buildFirst(site: Site, family: Family): Promise<BuiltProject> {
     if (!(error instanceof UnmeasurableError)) throw error
     const mayBeView = family.obstacle === undefined && !SOURCE_ERROR.test(error.message)
     if (!mayBeView && !site.commit.entries.some(({ isSubmodule }) => isSubmodule)) throw error
+    if (namesRepository(site, site.build ?? site.currentBuild)) throw error
     site.observer.note(`${describeRevision(site.revision)} did not build. Trying a fresh clone.`)
     const obstacle = family.obstacle ?? 'the build failed there'
     const asClone = { obstacle, fetchesAllSubmodules: true }
@@ -246,6 +250,7 @@ async function buildOnce(
       family.obstacle = `none can be mounted here (${error.message})`
     }
     const command = site.build ?? buildCommandIn(folder, start) ?? site.currentBuild
+    if (hidden === undefined) refuseToEnter(repository, command ?? '', family.obstacle)
     if (command !== undefined) readsNoSource = await runBuild(command, steps, site, tree)
     for (const [path, text] of Object.entries({
       ...scripts,
@@ -272,6 +277,16 @@ async function buildOnce(
   }
   const digests = Object.entries(given).map(([path, text]) => [path, digestOf(text)])
   return { ...built, readsNoSource, supplied: Object.fromEntries(digests), hidden }
+}
+
+/** Without a view, a build that changes to the author's folder would replace their files. */
+function refuseToEnter(repository: string, command: string, obstacle: string | undefined): void {
+  const folders = [...command.matchAll(ENTERED)].map(([, ...paths]) => paths.join(''))
+  if (!folders.some((folder) => isWithin(repository, folder))) return
+  refuse(
+    `the build would run in ${repository} itself, which gets no view, because ${obstacle}`,
+    'Use a relative path in the build. It starts in the checkout of each commit.',
+  )
 }
 
 /** Returns whether the build read none of the checkout's source code. */

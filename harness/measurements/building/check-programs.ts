@@ -21,6 +21,7 @@ import {
 import type { SideName } from '../side-names.ts'
 import type { BuildOptions } from './build-checkout.ts'
 import type { Project } from './build-project.ts'
+import { findStaleFile } from './generated-files.ts'
 import { areIdentical, changedPaths, haveSameOutput } from './identical-builds.ts'
 import type { Build } from './side.ts'
 
@@ -43,6 +44,7 @@ export async function checkPrograms(
   if (base.revision.checkout === candidate.revision.checkout || (await areIdentical(builds)))
     return builds
   refuseAuthorsFiles(builds, repository)
+  await refuseStaleFile(builds, project)
   const folder = join(repository, subfolder)
   const measured = await measuredProgram(folder, start)
   const references = [measured ?? [], await currentProgram(folder, start)].flat()
@@ -126,6 +128,19 @@ function refuseAuthorsFiles({ base, candidate }: Builds, repository: string): vo
     isInstalled
       ? 'Install your package with pip install -e, or add --build with the command that installs it.'
       : `For Python, begin the command with the package's folder, such as PYTHONPATH=src. ${ALLOW_VIEWS}`,
+  )
+}
+
+/** A build that the author has named is trusted to generate what it needs. */
+async function refuseStaleFile(builds: Builds, project: Project): Promise<void> {
+  const { repository, build, currentBuild, isDerived } = project
+  const tree = builds.candidate.source?.tree ?? ''
+  if (!viewAround(tree) || (!isDerived && (build ?? currentBuild) !== undefined)) return
+  const stale = await findStaleFile(repository, tree, changedPaths(builds))
+  if (stale === undefined) return
+  refuseUnmeasured(
+    `${stale.source} has changed, but both sides would use your ${stale.generated}, which git ignores`,
+    'Add --build with the command that generates it and builds your program. It is remembered for this folder.',
   )
 }
 

@@ -2,7 +2,7 @@
 import { existsSync, lstatSync, realpathSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
-import { isBinaryExecutable, isRegular, isWithin } from '../../machine/files/read.ts'
+import { headOf, isBinaryExecutable, isRegular, isWithin } from '../../machine/files/read.ts'
 import { listFiles } from '../../machine/git.ts'
 import { unlessGone } from '../../machine/process-info.ts'
 import { foldersAbove, toolFoldersAmong } from '../../machine/tool-folders.ts'
@@ -14,6 +14,8 @@ import type { Ids } from './commit-files.ts'
 const IGNORED = ['--others', '--ignored', '--exclude-standard']
 const OUTPUT_NAME = /^(?:target|build|dist|out|bin|node_modules)$/
 const OUTPUT_FILE = /\.(?:[oa]|so|rlib|class|jar)$/
+const C_SOURCE = /\.(?:c|cc|cpp|cxx)$/
+const ARCHIVE_BYTES = 64 * 1024 ** 2
 /** As in `test -e FILE || …` and `if [ ! -f FILE ]`. */
 const GUARD = /(?:test|\[) (?:! -[efsx] "?([\w./-]+)|-[efsx] "?([\w./-]+)"?(?: \]+)? *\|\|)/g
 const NOT_OUTPUT = ['node_modules', 'site-packages', '__pycache__', 'incremental', 'traces']
@@ -29,10 +31,26 @@ export async function filesToHide(repository: string, tree: string, ids: Ids): P
   const emptied = lacking
     .flatMap(foldersAbove)
     .filter((folder) => !kept.has(folder) && !existsSync(join(tree, folder)))
-  const hidden = [...lacking, ...new Set(emptied)]
+  const hidden = [...lacking, ...new Set(emptied), ...(await objectsOf(lacking, repository))]
   for (const path of ignored.map((one) => one.replace(/\/$/, '')))
     if (isBytecode(path) || (await leadsToOutput(repository, path))) hidden.push(path)
   return hidden
+}
+
+/** The author's objects of C and C++ sources that the commit lacks, and the archives that hold them. `ar` and `*.o` would keep them. */
+async function objectsOf(lacking: readonly string[], repository: string): Promise<string[]> {
+  const names = lacking
+    .filter((path) => C_SOURCE.test(path))
+    .flatMap((path) => [`${basename(path)}.o`, basename(path).replace(C_SOURCE, '.o')])
+  if (names.length === 0) return []
+  const objects: string[] = []
+  for (const path of await listFiles(repository, [...IGNORED, '--', '*.o', '*.a'])) {
+    // In an archive, a member's name ends with a slash.
+    const archive = path.endsWith('.a') ? await headOf(join(repository, path), ARCHIVE_BYTES) : ''
+    if (names.some((name) => name === basename(path) || archive.includes(`${name}/`)))
+      objects.push(path)
+  }
+  return objects
 }
 
 /** The files that a build, or a shell script that it names, makes only if they are missing. The author's would be kept. */

@@ -40,6 +40,22 @@ export function viewObstacle(site: Site, build = ''): string | undefined {
   return client && `${client} works outside it`
 }
 
+/** Whether the build, a script that it names or its Makefile has the repository's path. Only a view keeps such a build out of it. */
+export function namesRepository(
+  { repository, subfolder }: Pick<Site, 'repository' | 'subfolder'>,
+  build = '',
+): boolean {
+  const folder = join(repository, subfolder)
+  const words: string[] = build.match(/[\w./-]+/g) ?? []
+  const files = words.flatMap((word) => {
+    if (basename(word) === 'make') return 'Makefile'
+    return isShellFile(resolve(folder, word)) ? word : []
+  })
+  return [build, ...files.map((file) => readManifest(folder, file))].some((text) =>
+    text.includes(repository),
+  )
+}
+
 /** The Makefile without its rules for other purposes, which often use containers. */
 function recipesOf(folder: string, goals: readonly string[]): string {
   const isOther = (goal: string): boolean =>
