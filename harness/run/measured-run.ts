@@ -113,7 +113,7 @@ async function measureFormed(run: Run, members: Members): Promise<RunRecord['out
 /** Members that have never sent a packet are measured only briefly, unless a gate, a scenario or a longer run may depend on more. */
 function isCutShort({ plan: { options } }: Run, { formation }: Members): boolean {
   const isPlain =
-    options.searchesRecipe && options.scenario === 'steady' && !options.thresholds?.length
+    options.isSingleRun && options.scenario === 'steady' && !options.thresholds?.length
   const isSilent = formation?.kind === 'partial' && formation.isSilent
   return isSilent === true && isPlain === true && options.durationMs <= SILENCE.plannedMsMax
 }

@@ -145,7 +145,7 @@ export async function planRun(
     ...restToRest(given, warmupMs),
     thresholds,
     hosts,
-    searchesRecipe: true,
+    isSingleRun: true,
     signal: session.signal,
     tracesBytesMax: values.tracesMax,
     durationMs: given.duration ?? (session.isLive ? LIVE_DURATION_MS : values.duration),

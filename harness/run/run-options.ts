@@ -189,8 +189,8 @@ export interface RunOptions
   /** Disk space for raw captures. Default: `TRACES_BYTES_MAX`. */
   readonly tracesBytesMax?: number
   readonly signal: AbortSignal
-  /** The run stands alone, so its members may start again in another way. Those of an experiment have to stay alike. */
-  readonly searchesRecipe?: boolean
+  /** It is no trial of an experiment, so it may search for its recipe, and trace its members for a lead. */
+  readonly isSingleRun?: boolean
 }
 
 /** A snapshot of a run, for live display. */

@@ -96,11 +96,11 @@ async function recipeRequest(
   { world }: PlannedScenario,
   observer: RunObserver,
 ): Promise<RecipeRequest> {
-  const { program, protocol, signal, hosts, searchesRecipe, resultsDir } = options
+  const { program, protocol, signal, hosts, isSingleRun, resultsDir } = options
   const needs = await clusterNeeds(options)
   const note = (text: string): void => observer.note(text)
   const request = { program, protocol, signal, note, isRemote: hosts !== undefined }
-  if (!searchesRecipe)
+  if (!isSingleRun)
     return { ...request, isSettled: true, needs: { ...needs, isVirtual: world !== 'local' } }
   return {
     ...request,

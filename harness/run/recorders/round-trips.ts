@@ -117,7 +117,8 @@ export function roundTripsRecorder(
 
 /** A user's program is traced for the function to change, unless the run is too short to wait for that. */
 function seeksLead({ plan: { options } }: Run): boolean {
-  return !options.program.isBuiltIn && options.durationMs >= LEAD_RUN_MS_MIN
+  const { isSingleRun, program, durationMs } = options
+  return isSingleRun === true && !program.isBuiltIn && durationMs >= LEAD_RUN_MS_MIN
 }
 
 /** Empty if there is nothing to explain. */

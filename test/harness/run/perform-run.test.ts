@@ -37,7 +37,7 @@ describe('the flags of run', () => {
       durationMs: 30_000,
       forwarding: undefined,
       hosts: undefined,
-      searchesRecipe: true,
+      isSingleRun: true,
       warmupMs: 2000,
       preset: 'default',
       protocol: PRESETS.default,
