@@ -98,7 +98,7 @@ main > section:first-child > p { margin-bottom: 0.35rem; }
 /* Warnings and lists */
 .warnings { background: var(--attention-tint); border-color: color-mix(in srgb, var(--attention) 35%, transparent); }
 .warnings ul { margin: 0; padding: 0; list-style: none; display: grid; gap: 0.7rem; }
-.warnings li { padding-left: 1.5rem; position: relative; }
+.warnings li { padding-left: 1.5rem; position: relative; min-width: 0; }
 .warnings li::before {
   content: "!"; position: absolute; left: 0.1rem; top: 0.2em; width: 1.05rem; height: 1.05rem;
   border-radius: 50%; background: var(--attention); color: var(--background);
