@@ -47,7 +47,7 @@ const workCost = z.object({
   function: z.object({ name: z.string(), file: z.string(), line: count }).exactOptional(),
   /** The library's function or the system call that takes most of a function's time. */
   call: z.string().exactOptional(),
-  /** Set for a package, and for a function of a library that the program uses. */
+  /** Set for a package, and for a function of a library or of the language's runtime. */
   isLibrary: z.literal(true).exactOptional(),
   share: z.number(),
 })
@@ -64,6 +64,12 @@ const typicalWork = z.object({
   loopShare: z.number(),
   /** Waking threads, and putting them to sleep. */
   schedulingShare: z.number(),
+  /** The author's functions and all that they call, without the fixed costs. */
+  ownShare: z.number().exactOptional(),
+  /** The library with the most work that none of the author's functions called. */
+  mainLibrary: z.object({ name: z.string(), share: z.number() }).exactOptional(),
+  /** Set if the executable has debug information, so that `loopShare` hides no inlined function. */
+  namesInlined: z.literal(true).exactOptional(),
 })
 export type TypicalWork = z.infer<typeof typicalWork>
 

@@ -14,8 +14,9 @@ const OWN_WAIT = /^agent\/transport\/linux\/epoll\.[jt]s$/
 const OWN_LOOP = /^agent\/transport\/linux\/native-loop\.[jt]s$/
 /** The calls in which an event loop sleeps. A wall-clock profile may show them without the caller that waits. */
 const LIBC_WAIT = /^(?:__)?(?:epoll_p?wait2?|ppoll|pselect|(?:clock_)?nanosleep)$/
-/** The same in Python. pyinstrument gives its C functions this file. */
-const PYTHON_BUILT_IN = '<built-in>'
+/** pyinstrument and our own hook give Python's C functions this file. */
+export const PYTHON_BUILT_IN = '<built-in>'
+/** The same in Python. */
 const PYTHON_SLEEP = /^(?:sleep|select|e?poll\.poll|kqueue\.control)$/
 /** py-spy shows no C functions, so the wait of an event loop ends in this file. */
 const PYTHON_SELECTORS = /(?:^|\/)selectors\.py$/

@@ -42,7 +42,7 @@ import { outputObserver } from './processes/member-output.ts'
 import { unreachedMembers } from './processes/member-pid.ts'
 import { PhantomMembers } from './processes/phantom-members.ts'
 import { ProcessCluster, REPORT_MS_MAX } from './processes/process-cluster.ts'
-import { launchedFor, type ToolLaunch, traceable } from './processes/tool-launch.ts'
+import { launchedFor, type ToolLaunch, traceable, variablesFor } from './processes/tool-launch.ts'
 import { chooseNetwork, recipeOf } from './recipe/choose-network.ts'
 import { seedFindings } from './recipe/failure-text.ts'
 import { addressingOf, isVirtualIn, type Recipe } from './recipe/recipe.ts'
@@ -190,7 +190,7 @@ export async function startCluster(
   const environment = {
     ...(spec.packets && loopback === 'uncaptured' && !program.isOurs && REPORT_RTT),
     ...(await spec.environment?.(place.reach)),
-    ...launch.environment,
+    ...variablesFor(launch),
   }
   const keyFile = await openKey(spec, resources)
   if (program.build !== undefined) await hosts?.copyBuild(program.build)

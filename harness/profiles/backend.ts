@@ -45,6 +45,11 @@ export interface Backend extends MemberLauncher {
   watch(target: Target, options: ProfilerOptions): Promise<Watch<Profiled>>
 }
 
+/** What it takes to sample members that already run. */
+export type Sampler = Omit<Backend, keyof MemberLauncher | 'supportsOffCpu'> & {
+  readonly name: string
+}
+
 export type ProfilerOptions = {
   readonly frequencyHz: number
   /** Also profile the time that threads spend waiting. */

@@ -31,6 +31,11 @@ export async function measure(
   run: Run,
   start: (run: Run, observer: MembersObserver) => Promise<Members>,
 ): Promise<void> {
+  await measureMembers(run, start)
+  for (const recorder of run.recorders) await recorder.explainAlone?.()
+}
+
+async function measureMembers(run: Run, start: Parameters<typeof measure>[1]): Promise<void> {
   await using _resources = run.resources
   run.recorders = recordersFor(run)
   for (const recorder of run.recorders) await recorder.open?.()

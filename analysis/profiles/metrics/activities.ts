@@ -8,6 +8,7 @@ import { ACTIVITIES, type Activity } from '../../records/profile-report.ts'
 import { beforeTypeArguments } from '../../stacks/code-origin.ts'
 import { KERNEL_FILE, SYSTEM_CALL_FILE } from '../../stacks/layers.ts'
 import { busyPart, type Frame, type Profile, type ProfileThread } from '../../stacks/profile.ts'
+import { PYTHON_BUILT_IN } from '../../stacks/waiting.ts'
 
 type Rule = { readonly functions: RegExp; readonly threads?: RegExp }
 
@@ -53,7 +54,7 @@ const RULES: Readonly<Record<Activity, Rule>> = {
   },
   'thread scheduling': {
     functions:
-      /^runtime\.(?:schedule|findRunnable|findrunnable|park_m|sysmon|wakep|goready|ready|futex(?:sleep|wakeup))$|^(?:__x64_sys_|__arm64_sys_|do_)futex$|^tokio::runtime::.*::(?:un)?park/,
+      /^runtime\.(?:schedule|findRunnable|findrunnable|park_m|sysmon|wakep|goready|ready|futex(?:sleep|wakeup))$|^(?:__(?:x64|arm64|se)_sys_|do_)futex$|^tokio::runtime::.*::(?:un)?park/,
   },
   'system calls': {
     functions:
@@ -129,6 +130,7 @@ function rankOfThread(name: string): number {
 function rankOfFrame({ name, file, layer }: Frame): number {
   if (file === SYSTEM_CALL_FILE) return ACTIVITIES.indexOf('system calls')
   if (LOGGING_FILE.test(file)) return ACTIVITIES.indexOf('logging')
+  if (file === PYTHON_BUILT_IN) return name === 'print' ? ACTIVITIES.indexOf('logging') : NONE
   // A script may have a function called `free` or `poll`.
   if (layer === 'python' || SCRIPT_FILE.test(file)) return NONE
   // Rust's futures have that name too, and lose their path when they are inlined.

@@ -12,6 +12,8 @@ type Interpreter = {
 export const PYTHON_REMEDY =
   'The Python functions have no names in this profile. To see them, run `pip install py-spy`, and then flamegraph with --backend py-spy'
 
+export const EVENT_LOOP = 'the event loop'
+
 export const INTERPRETERS: readonly Interpreter[] = [
   {
     name: 'the Python interpreter',
@@ -26,7 +28,7 @@ export const INTERPRETERS: readonly Interpreter[] = [
       'The interpreted Java methods have no names in this profile. To see them, run flamegraph with --backend async-profiler',
   },
   {
-    name: 'the event loop',
+    name: EVENT_LOOP,
     holds: ({ file }) => /(?:^|\/)(?:asyncio\/\w+|selectors)\.py$/.test(file),
   },
 ]

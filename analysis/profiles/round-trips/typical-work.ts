@@ -11,7 +11,9 @@ import { ANONYMOUS } from '../../stacks/frame-name.ts'
 import { isUnnamed } from '../../stacks/layers.ts'
 import type { Frame } from '../../stacks/profile.ts'
 import { WAITS } from '../metrics/activities.ts'
+import { EVENT_LOOP } from '../metrics/interpreters.ts'
 import { costName } from '../report/cost-names.ts'
+import { ownersOf } from './code-owners.ts'
 import { FIXED_COSTS } from './fixed-costs.ts'
 import { ownTestOf } from './slow-sites.ts'
 import { isChangeable, tripCosts, withRankedStacks } from './trip-costs.ts'
@@ -20,6 +22,8 @@ import { STATE_FRAMES } from './trip-profile.ts'
 /** One stall of the machine would outweigh many round trips. */
 const MIDDLE_SHARE = 0.9
 const COSTS_MAX = 5
+const BETWEEN_TRIPS = [...Object.values(WAITS), EVENT_LOOP]
+const FOREIGN: readonly string[] = ['library', 'stdlib']
 const NOT_RUNNING: readonly string[] = [STATE_FRAMES.wakes, STATE_FRAMES.preempted]
 const ONLY_RUNNING = {
   state: 'running',
@@ -48,7 +52,7 @@ export function wholeWork(times: readonly StackTime[]): TypicalWork | undefined 
   const period = { fromNs: 0, toNs: 1e9 * sum(times.map(({ timeS }) => timeS)) }
   const leg = { ...period, role: 'peer', member: '' } as const
   const step: Step = { ...leg, ...ONLY_RUNNING }
-  return workOf([{ ...roundTripOfLeg(leg), steps: [step], times }], false, Object.values(WAITS))
+  return workOf([{ ...roundTripOfLeg(leg), steps: [step], times }], false, BETWEEN_TRIPS)
 }
 
 function workOf(
@@ -69,7 +73,9 @@ function workOf(
     .filter((cost) => isChangeable(cost) && !scheduling.includes(cost.name))
     .slice(0, COSTS_MAX)
   const frames = times.flatMap(({ stack }) => stack)
-  const libraries = new Set(frames.flatMap(({ name, layer }) => (layer === 'library' ? name : [])))
+  const libraries = new Set(
+    frames.flatMap(({ name, layer }) => (FOREIGN.includes(layer) ? name : [])),
+  )
   return {
     samples,
     costs: costs.map((cost) => {
@@ -80,13 +86,17 @@ function workOf(
         ...(kind !== 'function' && { activity: costName(cost, all) }),
         ...(place && { function: place }),
         ...(call && { call }),
-        ...((kind === 'package' || libraries.has(name)) && { isLibrary: true }),
+        ...((kind === 'package' || libraries.has(place?.name ?? '')) && { isLibrary: true }),
         share: shareOf([cost]),
       }
     }),
-    packetsShare: shareOf(named(FIXED_COSTS.packets)),
+    // Inside a round trip, asyncio's loop works to receive the request.
+    packetsShare: shareOf(
+      named(FIXED_COSTS.packets, ...(scheduling.includes(EVENT_LOOP) ? [] : [EVENT_LOOP])),
+    ),
     loopShare: shareOf(named(FIXED_COSTS.loop)),
     schedulingShare: shareOf(named(...scheduling)),
+    ...ownersOf(times, timeOf(all) * trips.length),
   }
 }
 

@@ -28,9 +28,10 @@ export function workLeads(work: TypicalWork, whole: string, traced: Sources): Wo
     text: `${ofWork(cost.share)} is ${costText(cost, traced)}`,
     isForeign: isForeign(cost, traced),
   }))
+  const inlined = ', or in inlined functions, which only a build with debug information names'
   const ofLoop = {
     share: work.loopShare,
-    text: `${ofWork(work.loopShare)} is in its receive loop, or in inlined functions, which only a build with debug information names`,
+    text: `${ofWork(work.loopShare)} is in its receive loop${work.namesInlined ? ' itself' : inlined}`,
   }
   const [largest] = ofCosts
   const isLoopAlone = largest === undefined || largest.share < WORTH.further
@@ -39,20 +40,32 @@ export function workLeads(work: TypicalWork, whole: string, traced: Sources): Wo
   )
 }
 
-/** A library's function may still be defined in the project, as in that library's own checkout. */
-function isForeign({ isLibrary, function: own }: WorkCost, traced: Sources): boolean {
-  const isUsers = traced.sources !== undefined
-  return isUsers && isLibrary === true && sourceText(own?.name, traced) === ''
+/** Undefined unless little of `whole` is the author's, and a library has much of it. */
+export function foreignText(
+  work: TypicalWork,
+  whole: string,
+  { sources }: Sources,
+): string | undefined {
+  const { ownShare = 1, mainLibrary, samples } = work
+  if (sources === undefined || samples < SAMPLES.toRank || ownShare >= WORTH.first) return undefined
+  if (mainLibrary === undefined || mainLibrary.share < WORTH.further) return undefined
+  const [own, other] = [ownShare, mainLibrary.share].map(roundedPercent)
+  return `little of ${whole} is your own code (${own}): ${other} is in ${mainLibrary.name}`
+}
+
+function isForeign({ isLibrary }: WorkCost, { sources }: Sources): boolean {
+  const isUsers = sources !== undefined
+  return isUsers && isLibrary === true
 }
 
 function costText(cost: WorkCost, traced: Sources): string {
   const { activity, function: own, call } = cost
   if (own === undefined) return activity ?? ''
-  if (isForeign(cost, traced)) return `in ${shortName(own.name)}, which is a library's code`
+  const where = activity === undefined ? 'in' : `${activity}, called from`
+  if (isForeign(cost, traced)) return `${where} ${shortName(own.name)}, which is a library's code`
   const script = SCRIPT.test(own.file) ? `${own.file}${own.line ? `:${own.line}` : ''}` : undefined
   const name = `${shortName(own.name)}${sourceText(own.name, traced, script)}`
-  if (activity !== undefined) return `${activity}, called from ${name}`
-  return `in ${name}${call ? `, mostly in ${shortName(call)}` : ''}`
+  return `${where} ${name}${call ? `, mostly in ${shortName(call)}` : ''}`
 }
 
 export function sourceText(

@@ -10,11 +10,20 @@ import type {
   TracedSites,
   TypicalRoundTrip,
   TypicalSite,
+  TypicalWork,
 } from '../../records/round-trip-steps.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { EVENT_LOOPS, siteClause, withoutImportPath } from '../../round-trips/sites.ts'
 import { roundedPercent } from '../../stacks/graph/wording.ts'
-import { LEADS_MAX, SAMPLES, sourceText, WORTH, type WorkLead, workLeads } from './cost-text.ts'
+import {
+  foreignText,
+  LEADS_MAX,
+  SAMPLES,
+  sourceText,
+  WORTH,
+  type WorkLead,
+  workLeads,
+} from './cost-text.ts'
 import { leadingDelayedAck } from './delayed-ack.ts'
 import { memberWorkLeads, memberWorkSentences } from './member-work-text.ts'
 
@@ -121,7 +130,7 @@ function leadsOf(typical: TypicalRoundTrip, traced: TracedSites): Lead[] {
   // A call that waits also works, and is named once.
   const waiting = sites.flatMap(({ cause }) => (cause.activity === 'waits' && cause.function) || [])
   const costs = work?.costs.filter((cost) => !waiting.includes(cost.function?.name ?? '')) ?? []
-  const ofCosts = work && !isRival ? workLeads({ ...work, costs }, "the peer's work", traced) : []
+  const ofCosts = work && !isRival ? peerWorkLeads({ ...work, costs }, traced) : []
   const ofWork = ofCosts.map(({ share, ...lead }) => ({ ...lead, timeS: share * peerS.running }))
   // An event loop that waits for its worker says nothing beside the worker's function.
   const isForWorker = ({ cause }: TypicalSite): boolean =>
@@ -135,6 +144,14 @@ function leadsOf(typical: TypicalRoundTrip, traced: TracedSites): Lead[] {
     )
     .map((site) => ({ text: siteText(site, traced), timeS: site.share * peerS[site.state] }))
   return [...ofSites, ...ofWork, ...presentOf([handOverLead(typical, ownSites)])]
+}
+
+/** Without much of the author's code, one sentence stands for the functions of all libraries. */
+function peerWorkLeads(work: TypicalWork, traced: TracedSites): WorkLead[] {
+  const whole = "the peer's work"
+  const text = foreignText(work, whole, traced)
+  if (text === undefined) return workLeads(work, whole, traced)
+  return [{ text, share: work.mainLibrary?.share ?? 0, isForeign: true }]
 }
 
 /** Its cost is the time in which neither thread runs, and the work of waking one and putting the other to sleep. */

@@ -4,7 +4,7 @@ import { formatDurationShort } from '../../formatting/format.ts'
 import type { MemberWork } from '../../records/round-trip-steps.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { roundedPercent } from '../../stacks/graph/wording.ts'
-import { LEADS_MAX, SAMPLES, WORTH, type WorkLead, workLeads } from './cost-text.ts'
+import { foreignText, LEADS_MAX, SAMPLES, WORTH, type WorkLead, workLeads } from './cost-text.ts'
 
 /** From this share on, the costs that every member has explain why no function stands out. */
 const MOSTLY_FIXED = 0.5
@@ -33,6 +33,8 @@ export function debugBuildSentence(work: MemberWork | undefined): string | undef
 /** Empty with too few samples. */
 export function memberWorkSentences(work: MemberWork | undefined): string[] {
   if (work === undefined || work.samples < SAMPLES.toRank) return []
+  const foreign = foreignText(work, wholeOf(work), work)
+  if (foreign !== undefined) return [foreign]
   const leads = memberWorkLeads(work)
   if (leads.length > 0) return leads.map(({ text }) => text)
   const { schedulingShare, packetsShare } = work
@@ -45,6 +47,7 @@ export function memberWorkSentences(work: MemberWork | undefined): string[] {
 
 export function memberWorkLeads(work: MemberWork | undefined): WorkLead[] {
   if (work === undefined || work.samples < SAMPLES.toRank) return []
+  if (foreignText(work, '', work) !== undefined) return []
   // A system call without its caller is no place to edit.
   const costs = work.costs.filter((cost) => cost.function || !BARE_CALL.test(cost.activity ?? ''))
   return workLeads({ ...work, costs }, wholeOf(work), work)

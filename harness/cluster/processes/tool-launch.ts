@@ -18,6 +18,8 @@ export type ToolLaunch = {
   readonly nodeTool?: readonly string[]
   /** For members whose command is `java`: options for it. */
   readonly javaOptions?: readonly string[]
+  /** Comes first on PYTHONPATH, also if the command sets that. */
+  readonly pythonPath?: string
   /** Further options, for the built-in agent only. */
   readonly agentOptions?: readonly string[]
   /** The working directory of a member whose command is `node`. */
@@ -41,7 +43,7 @@ export function launchedFor(
   return {
     ...program,
     start(member) {
-      const ownCommand = program.start(member)
+      const ownCommand = withPythonPath(program.start(member), launch.pythonPath)
       const command = nodeTool === undefined ? ownCommand : withNodeNamed(ownCommand)
       const isWatched = only === undefined || member.addresses.includes(only)
       const words = [command.file, ...command.args]
@@ -69,6 +71,22 @@ export function launchedFor(
       return { ...command, args, ...(cwd !== undefined && { cwd }) }
     },
   }
+}
+
+/** The variables that the tool adds to every member's environment. */
+export function variablesFor({ environment, pythonPath }: ToolLaunch): Record<string, string> {
+  const path = [pythonPath, process.env['PYTHONPATH']].filter(Boolean).join(':')
+  return { ...environment, ...(pythonPath && { PYTHONPATH: path }) }
+}
+
+/** A variable in the command replaces that of the environment. */
+function withPythonPath(command: StartCommand, folder: string | undefined): StartCommand {
+  if (folder === undefined) return command
+  const variables = programIndex([command.file, ...command.args]) - 1
+  const args = command.args.map((word, at) =>
+    at < variables ? word.replace(/^PYTHONPATH=/, (name) => `${name}${folder}:`) : word,
+  )
+  return { ...command, args }
 }
 
 /** Returns the same program, with members to which strace and py-spy may attach although they are not their children. */

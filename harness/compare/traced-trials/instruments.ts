@@ -20,13 +20,15 @@ import { perfAvailability } from '../../machine/tools/perf.ts'
 import { type Attachment, requireAvailable } from '../../machine/tools/tool.ts'
 import { allEnded, waitFor } from '../../machine/wait.ts'
 import { attachPerfStat } from '../../perf-stat/count-events.ts'
-import type { Backend } from '../../profiles/backend.ts'
+import type { Sampler } from '../../profiles/backend.ts'
 import { chooseProfiler } from '../../profiles/backends.ts'
 import { perf } from '../../profiles/perf/perf.ts'
 import { runtimeOf } from '../../profiles/process-runtime.ts'
+import { inProcess, samplesFileOf } from '../../profiles/python/in-process.ts'
 import { pySpy } from '../../profiles/python/py-spy.ts'
 import { chooseFrequency } from '../../profiles/sampling-plan.ts'
 import { withSubjectAsOwn } from '../../profiles/symbols/own-code.ts'
+import { repositoryOwners } from '../../profiles/symbols/repository.ts'
 import { attachStraceCounts, strace } from '../../syscalls/tracers/strace.ts'
 import type { TrialMember } from './steady-cluster.ts'
 
@@ -171,6 +173,8 @@ export async function sampleMemory({ members, durationMs, signal }: Watching): P
 export type Profiling = {
   /** The CPU use of a cluster, where 1 is one busy core. It gets about as many samples as one capture of `flamegraph`. */
   readonly cores: number
+  /** The members are not those of a user's repository. */
+  readonly isBuiltIn?: boolean
   /** Receives the stacks. */
   readonly table: StackTable
   readonly warn: (warning: Finding) => void
@@ -185,21 +189,20 @@ export type Profiling = {
 export async function chooseProfilers(
   members: readonly TrialMember[],
   note: (text: string) => void,
-): Promise<Map<readonly TrialMember[], Backend>> {
+): Promise<Map<readonly TrialMember[], Sampler>> {
   const groupProfilers = [...Map.groupBy(members, ({ pid }) => runtimeOf(pid))].map(
-    async ([runtime, group]) =>
-      [
-        group,
-        runtime === 'jvm' ? await chooseProfiler(group[0]?.pid ?? 0, perf, note) : perf,
-      ] as const,
+    async ([runtime, group]): Promise<[readonly TrialMember[], Sampler]> => {
+      if (runtime === 'jvm') return [group, await chooseProfiler(group[0]?.pid ?? 0, perf, note)]
+      return [group, group.some(({ pid }) => samplesFileOf(pid)) ? inProcess : perf]
+    },
   )
   return new Map(await Promise.all(groupProfilers))
 }
 
 export async function profile(
   { durationMs, signal }: Watching,
-  profilers: ReadonlyMap<readonly TrialMember[], Backend>,
-  { cores, table, warn, onSampled }: Profiling,
+  profilers: ReadonlyMap<readonly TrialMember[], Sampler>,
+  { cores, isBuiltIn, table, warn, onSampled }: Profiling,
 ): Promise<Reading> {
   const limits = [...profilers.values()].map(({ frequencyHzMax }) => frequencyHzMax ?? HZ_MAX)
   const frequencyHz = chooseFrequency({
@@ -208,7 +211,7 @@ export async function profile(
     frequencyHzMax: Math.min(...limits, HZ_MAX),
   })
   const readings = new Map<TrialMember, { window: TimeWindow; samples: Samples }>()
-  const watch = async (members: readonly TrialMember[], backend: Backend): Promise<void> => {
+  const watch = async (members: readonly TrialMember[], backend: Sampler): Promise<void> => {
     requireAvailable(await backend.availability(thisMachine()))
     await using folder = await temporaryFolder()
     const group = members.filter((member) => member.isAlive())
@@ -226,6 +229,7 @@ export async function profile(
     await waitFor(durationMs, signal)
     signal.throwIfAborted()
     const tids = group.map((member) => member.pids().flatMap(readThreads))
+    const inRepository = repositoryOwners(isBuiltIn ? [] : group.flatMap((one) => one.pids()))
     onSampled?.()
     const { seen, window } = await attached.detach()
     const [sampled] = seen.profiles
@@ -236,7 +240,7 @@ export async function profile(
       const advice = warning.code === 'javascript-unnamed' ? NODE_ADVICE : warning.advice
       warn(hasPySpy ? PYTHON_CPU : { ...warning, advice })
     }
-    const samplesOf = table.add(sampled)
+    const samplesOf = table.add(inRepository(sampled))
     group.forEach((member, index) => {
       const samples = (tids[index] ?? []).flatMap(({ tid }) => samplesOf.get(tid) ?? [])
       readings.set(member, { window, samples })

@@ -16,6 +16,7 @@ import type { ClusterTrial, UntimedTurn } from '../../measurements/experiment/un
 import { SIDES, type SideName } from '../../measurements/side-names.ts'
 import { perf } from '../../profiles/perf/perf.ts'
 import { runtimeOf } from '../../profiles/process-runtime.ts'
+import { pythonLaunch } from '../../profiles/python/in-process.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { memoryOf, readInstruments, warmUp } from './read-clusters.ts'
 import type { Session, Sides } from './session.ts'
@@ -90,7 +91,10 @@ export async function performTrial(
     }
   }
   const startSmallHeap = (): Promise<Starting> => start(`${name}-memory`, SMALL_GO_HEAP)
-  const first = await start(name, perf.launch(scratch.path))
+  const first = await start(name, {
+    ...perf.launch(scratch.path),
+    ...(await pythonLaunch(scratch.path)),
+  })
   const seeksLeaks = sides.leakTrials !== 'never'
   const isGo = first.pids.some((pid) => runtimeOf(pid) === 'go')
   const needsSmallHeap = seeksLeaks && isGo

@@ -4,6 +4,7 @@ import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { UserError } from '../../machine/errors.ts'
 import { allEnded, waitFor } from '../../machine/wait.ts'
 import { runtimeOf } from '../../profiles/process-runtime.ts'
+import { inProcess } from '../../profiles/python/in-process.ts'
 import { CpuMeter } from '../../profiles/sampling-plan.ts'
 import {
   chooseProfilers,
@@ -92,14 +93,17 @@ async function readTools(
     return [await trace()]
   }
   const profilers = await chooseProfilers(members, (text) => observer.note(text))
-  const profiling = { cores, table, warn: (one: Finding) => warnings.push(one) }
+  const { isBuiltIn = false } = session.sides.builds.base.program
+  const profiling = { cores, isBuiltIn, table, warn: (one: Finding) => warnings.push(one) }
+  // Python's hook would be counted with the program.
+  const isHooked = [...profilers.values()].includes(inProcess)
   const sample = (onSampled?: () => void): Promise<Reading[]> =>
     allEnded([
       readOrWarn(
         'functions',
         profile(during(profilingMs), profilers, { ...profiling, ...(onSampled && { onSampled }) }),
       ),
-      readOrWarn('instructions', countInstructions(during(profilingMs))),
+      ...(isHooked ? [] : [readOrWarn('instructions', countInstructions(during(profilingMs)))]),
       ...watched.map((cluster) => countMessages(cluster, profilingMs, signal)),
     ])
   // A JIT compiler needs this time to finish, so the whole tracing phase passes even if no tracer is available.

@@ -164,6 +164,11 @@ export async function removeLeftovers(paths: readonly string[]): Promise<void> {
   await Promise.all(paths.map((path) => rm(path, { force: true }).catch(() => {})))
 }
 
+/** Changes a file of ours that another process has mapped. */
+export async function overwriteFirstByte(path: string, value: number): Promise<void> {
+  await writeFile(path, Uint8Array.of(value), { flag: 'r+' }).catch(failedToWrite(path))
+}
+
 /** Removes a folder recursively if swimbench made it, and leaves any other as it is. */
 export async function removeFolder(path: string): Promise<void> {
   if (!isOwnFolder(path)) return

@@ -2,7 +2,7 @@
  * Mounts a view: an overlay in a private mount namespace. Only this process's descriptors and the programs in the view keep that
  * namespace, so nothing has to be unmounted, however the process ends. It needs Linux 5.11.
  */
-import { constants, openSync, readlinkSync } from 'node:fs'
+import { closeSync, constants, openSync, readlinkSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { startCommand } from '../command.ts'
 import { messageOf, UserError } from '../errors.ts'
@@ -23,12 +23,12 @@ mount -t overlay view -o "lowerdir=mask:lower,upperdir=$1,workdir=work,userxattr
 mount --bind "$0" "$1"`
 const OWN_USER_NAMESPACE = ['--user', '--map-current-user']
 
-/** `hidden` has paths in `folder` that the view must lack. The other folders of the overlay are made beside `layer`. */
+/** `hidden` has paths in `folder` that the view must lack. The other folders of the overlay are made beside `layer`. It need not be closed. */
 export async function openView(
   folder: string,
   layer: string,
   hidden: readonly string[],
-): Promise<void> {
+): Promise<Disposable> {
   const home = dirname(layer)
   const userNamespace = isPrivileged() ? undefined : await sharedUserNamespace()
   await makeOverlayFolders(folder, layer, hidden).catch((cause: unknown) => {
@@ -43,11 +43,17 @@ export async function openView(
     '--mount',
   ]
   try {
-    await withProcess(unshare, MOUNT, [folder, basename(layer)], home, (proc) => {
+    return await withProcess(unshare, MOUNT, [folder, basename(layer)], home, (proc) => {
       const namespace = keepOpen(`${proc}/ns/mnt`)
       const mounted = keepOpen(`${proc}/root${folder}`)
       const namespaceName = readlinkSync(`${proc}/ns/mnt`)
-      addView({ folder, layer, mounted, namespace, namespaceName, userNamespace })
+      const forget = addView({ folder, layer, mounted, namespace, namespaceName, userNamespace })
+      return {
+        [Symbol.dispose]() {
+          forget()
+          for (const path of [namespace, mounted]) closeSync(Number(basename(path)))
+        },
+      }
     })
   } finally {
     await makeRemovable(layer)

@@ -27,8 +27,10 @@ type Launch = {
 
 const views: View[] = []
 
-export function addView(view: View): void {
+/** Returns the function that forgets it. */
+export function addView(view: View): () => void {
   views.push(view)
+  return () => void views.splice(views.indexOf(view), 1)
 }
 
 /** The view whose layer has this path. */

@@ -10,15 +10,17 @@ import type {
 } from '../../../analysis/records/round-trip-steps.ts'
 import { largeStates } from '../../../analysis/round-trips/typical.ts'
 import { clamp } from '../../../analysis/statistics/clamp.ts'
+import { ElfFile } from '../../machine/elf-file.ts'
 import { isWithin } from '../../machine/files/read.ts'
 import { readCommandLine, readProcess } from '../../machine/process-info.ts'
 import { runtimeOf } from '../process-runtime.ts'
+import { samplesFileOf } from '../python/in-process.ts'
 import { findDefinitions } from '../symbols/find-definitions.ts'
 import { withSubjectAsOwn } from '../symbols/own-code.ts'
 import { obstacleOf } from './profilers.ts'
 import { FREQUENCY_HZ, type TracedCluster, type TraceOptions, traceRoundTrips } from './tracer.ts'
 
-type RunTracing = Required<Pick<TraceOptions, 'earlier' | 'note'>> & {
+export type RunTracing = Pick<TraceOptions, 'earlier' | 'note'> & {
   readonly program: NonNullable<TraceOptions['program']>
   /** Undefined if no round trips were divided. */
   readonly typical: TypicalRoundTrip | undefined
@@ -42,15 +44,24 @@ const TOO_SLOW = { reason: 'tracing took too long', advice: 'Use flamegraph in p
 const EXITED = { reason: 'a member exited while it was traced', advice: null }
 
 /** Empty after Ctrl-C. It never throws, because a failure costs only this explanation. */
-export async function traceRun(cluster: TracedCluster, options: RunTracing): Promise<RunTrace> {
+export async function traceRun(
+  open: () => Promise<TracedCluster>,
+  options: RunTracing,
+): Promise<RunTrace> {
   const signal = AbortSignal.any([options.signal, AbortSignal.timeout(DEADLINE_MS)])
-  const traced = await trace(cluster, { ...options, signal }).catch((error: unknown): RunTrace => {
+  let members: TracedCluster['members'] = []
+  const openAndTrace = async (): Promise<RunTrace> => {
+    const cluster = await open()
+    members = cluster.members
+    return await trace(cluster, { ...options, signal })
+  }
+  const traced = await openAndTrace().catch((error: unknown): RunTrace => {
     if (options.signal.aborted) return {}
     const unnamed = signal.aborted ? TOO_SLOW : obstacleOf(error)
     return { sites: { roundTrips: 0, sites: [], unnamed } }
   })
   const { sites } = traced
-  const hasExit = cluster.members.some(({ pid }) => readProcess(pid)?.isZombie ?? true)
+  const hasExit = members.some(({ pid }) => readProcess(pid)?.isZombie ?? true)
   return sites?.roundTrips === 0 && hasExit ? { sites: { ...sites, unnamed: EXITED } } : traced
 }
 
@@ -60,7 +71,8 @@ async function trace(cluster: TracedCluster, options: RunTracing): Promise<RunTr
   const members = cluster.members.slice(0, MEMBERS_MAX)
   const runtimes = members.map(({ pid }) => runtimeOf(pid))
   // See `Trace.work`.
-  if (typical === undefined && runtimes.includes('python')) return {}
+  const needsPySpy = runtimes.includes('python') && !members.some(({ pid }) => samplesFileOf(pid))
+  if (typical === undefined && needsPySpy) return {}
   const result = await traceRoundTrips([{ ...cluster, members }], {
     ...options,
     ...durationsOf(options, members.length),
@@ -78,10 +90,13 @@ async function trace(cluster: TracedCluster, options: RunTracing): Promise<RunTr
   const costs = [work, whole].flatMap((one) => one?.costs ?? [])
   const names = [
     ...sites.flatMap(({ cause }) => cause.function ?? []),
-    ...costs.flatMap((cost) => cost.function?.name ?? []),
+    ...costs.flatMap((cost) => (!cost.isLibrary && cost.function?.name) || []),
   ]
   const sources = program.isBuiltIn ? undefined : findDefinitions(names, process.cwd())
   const isDebugBuild = members.some(({ pid }) => DEBUG_BUILD.test(readCommandLine(pid)[0] ?? ''))
+  const inlining = members.some(({ pid }) => hasDebugInformation(pid)) && {
+    namesInlined: true as const,
+  }
   const seen = {
     ...(missesKernel && { isUserOnly: missesKernel }),
     ...(isDebugBuild && { isDebugBuild }),
@@ -91,11 +106,12 @@ async function trace(cluster: TracedCluster, options: RunTracing): Promise<RunTr
       roundTrips: trips.length,
       isReplayed: false,
       sites,
-      ...(work && { work: withRelativeFiles(work) }),
+      ...(work && { work: { ...withRelativeFiles(work), ...inlining } }),
       ...(sources && { sources }),
       ...(unnamed && { unnamed }),
     },
-    ...(whole && sources && { work: { ...withRelativeFiles(whole), sources, ...seen } }),
+    ...(whole &&
+      sources && { work: { ...withRelativeFiles(whole), sources, ...seen, ...inlining } }),
   }
 }
 
@@ -112,6 +128,11 @@ function durationsOf(
       : msFor(WANTED.tripSamples, timed.answers * one.peerS.running * FREQUENCY_HZ)
   const wantedMs = Math.min(typical ? tripsMs(typical) : workMs, timed.ms)
   return { durationMs: clamp(wantedMs, DURATION_MS), workMs }
+}
+
+function hasDebugInformation(pid: number): boolean {
+  using elf = ElfFile.open(`/proc/${pid}/exe`)
+  return elf?.sections.has('.debug_info') === true
 }
 
 function withRelativeFiles(work: TypicalWork): TypicalWork {

@@ -9,18 +9,19 @@ import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/process-info.ts'
 import { allowance } from '../../machine/rights/this-process.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
-import type { Backend, Profiled, ProfilerOptions } from '../backend.ts'
+import type { Profiled, ProfilerOptions, Sampler } from '../backend.ts'
 import { inspector } from '../inspector/inspector.ts'
 import { asyncProfiler } from '../jvm/async-profiler.ts'
 import { timedJvm } from '../jvm/timed-jvm.ts'
 import { perf, perfMapPath } from '../perf/perf.ts'
 import { type Runtime, runtimeOf } from '../process-runtime.ts'
+import { inProcess, samplesFileOf } from '../python/in-process.ts'
 import { pySpy } from '../python/py-spy.ts'
 import { timedPython } from '../python/timed-python.ts'
 import { GoTable } from '../symbols/go-table.ts'
 
-type Profiler = Pick<Backend, 'watch'> & {
-  readonly backend: Backend
+type Profiler = Pick<Sampler, 'watch'> & {
+  readonly backend: Sampler
   /** It records the kernel's stack at each context switch. Without that right, the next one takes its place. */
   readonly seesWaits?: boolean
   /** Set if it samples so seldom that it needs more replayed pings than the others. */
@@ -44,12 +45,14 @@ const PROFILERS: Readonly<Record<Runtime, readonly Profiler[]>> = {
   python: [{ backend: pySpy, watch: timedPython.watch, pingsPerS: 1000 }, ...PERF],
 }
 
+const IN_PROCESS: readonly Profiler[] = [{ backend: inProcess, watch: inProcess.watch }]
+
 /** A wall-clock sampler also interrupts idle members, so they share the rate. */
 const WALL_HZ_MAX = 4999
 
 export type ProfilerChoice = {
   /** The one for which the members were started. */
-  readonly backend?: Backend | undefined
+  readonly backend?: Sampler | undefined
   /** Whether the round trips have waits to explain, if that is known. Recording waits costs more than sampling work does. */
   readonly hasWaits?: boolean | undefined
   readonly note?: ((text: string) => void) | undefined
@@ -69,11 +72,13 @@ export async function attachProfiler(
 ): Promise<AttachedProfiler> {
   const { may } = await allowance()
   const runtime = runtimeOf(target.pid)
-  const hasMap = runtime !== 'jvm' && readText(perfMapPath(target.pid)) !== ''
-  const first = chosen ?? (hasMap ? perf : PROFILERS[runtime][0]?.backend)
+  const hasHook = samplesFileOf(target.pid) !== undefined
+  const profilers = hasHook ? IN_PROCESS : PROFILERS[runtime]
+  const hasMap = runtime !== 'jvm' && !hasHook && readText(perfMapPath(target.pid)) !== ''
+  const first = chosen ?? (hasMap ? perf : profilers[0]?.backend)
   const isFirst = ({ backend }: Profiler): number => Number(backend === first)
   // Without the program's functions, a profiler can explain only waits.
-  const candidates = PROFILERS[runtime]
+  const candidates = profilers
     .filter(({ seesWaits }) => !seesWaits || may.kernelStacks)
     .filter((one) => hasWaits !== false || (isFirst(one) && !one.seesWaits))
     .toSorted((one, other) => isFirst(other) - isFirst(one))

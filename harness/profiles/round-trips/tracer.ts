@@ -26,7 +26,9 @@ import { allowance } from '../../machine/rights/this-process.ts'
 import { SwitchRecorder, threadsOf } from '../../machine/switches/switch-recorder.ts'
 import { waitFor } from '../../machine/wait.ts'
 import { attachSocket } from '../jvm/attach.ts'
+import { inProcess } from '../python/in-process.ts'
 import { pySpy } from '../python/py-spy.ts'
+import { repositoryOwners } from '../symbols/repository.ts'
 import { BlockedThreads } from './blocked-threads.ts'
 import { attachProfiler, type ProfilerChoice } from './profilers.ts'
 
@@ -94,6 +96,7 @@ export async function traceRoundTrips(
   const periods = () => stacks.periods
   const profiling = { frequencyHz, folder, signal, discard: signal, periods }
   resources.defer(() => removeLeftovers(all.flatMap(({ pids }) => pids.map(attachSocket))))
+  const inRepository = repositoryOwners(program?.isBuiltIn ? [] : all.flatMap(({ pids }) => pids))
   const ofProgram = new Set(all.flatMap(threadsOf))
   // The profiler comes first, because it needs more of the memory that a user may lock.
   const { profiler, unnamed } = await attachProfiler(target, options, profiling)
@@ -134,16 +137,17 @@ export async function traceRoundTrips(
   const working = { ...window, toNs: Math.min(window.toNs, window.fromNs + workMs * 1e6) }
   const work = workMs > 0 ? members.map(({ address }) => stacks.askWork(address, working)) : []
   const profiles = (await attached?.detach())?.seen.profiles ?? []
-  for (const profile of profiles) stacks.take(options.withOwners(profile))
+  for (const profile of profiles) stacks.take(inRepository(options.withOwners(profile)))
   const corrected = profiler?.backend === pySpy ? withoutWaitsForReader : (trip: TracedTrip) => trip
+  const hasKernelTime =
+    profiler?.backend === inProcess || profiles.some(({ kind }) => kind === 'wall')
   return {
     clusters: asked.map(({ count, reads }) => ({
       count,
       trips: withCallersShared(reads.map((read) => corrected(read()))),
     })),
     work: work.flatMap((read) => read()),
-    missesKernel:
-      !profiles.some(({ kind }) => kind === 'wall') && !(await allowance()).may.kernelStacks,
+    missesKernel: !hasKernelTime && !(await allowance()).may.kernelStacks,
     undivided: switches.failure,
     unnamed,
   }

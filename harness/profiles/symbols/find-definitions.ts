@@ -46,7 +46,10 @@ type Definition = { readonly path: string; readonly line: number; readonly fit: 
 /** `src/node.rs:88` by name, relative to `folder`. */
 export function findDefinitions(names: readonly string[], folder: string): Record<string, string> {
   if (names.length === 0) return {}
-  const files = sourcesIn(folder).map((path) => ({ path, text: readText(join(folder, path)) }))
+  const files = filesIn(folder, (name) => extname(name) in DEFINITIONS).map((path) => ({
+    path,
+    text: readText(join(folder, path)),
+  }))
   return Object.fromEntries(
     [...new Set(names)].flatMap((name) => {
       const place = placeOf(definitionsOf(name, files))
@@ -99,7 +102,7 @@ function wordsOf(text: string): string[] {
 }
 
 /** The shallowest come first. Links are not followed. */
-function sourcesIn(root: string): string[] {
+export function filesIn(root: string, isWanted: (name: string) => boolean): string[] {
   const [folders, files]: [string[], string[]] = [[''], []]
   let entries = 0
   for (const folder of folders) {
@@ -107,7 +110,7 @@ function sourcesIn(root: string): string[] {
     for (const entry of list.filter(({ name }) => !NOT_SOURCES.test(name))) {
       const path = join(folder, entry.name)
       if (entry.isDirectory()) folders.push(path)
-      else if (entry.isFile() && extname(path) in DEFINITIONS) files.push(path)
+      else if (entry.isFile() && isWanted(entry.name)) files.push(path)
     }
     entries += list.length
     // In a part of the sources, a namesake could pass for the only definition.

@@ -1,0 +1,88 @@
+/**
+ * The author's code is what lies in their repository. A frame is placed there by its script, its shared object, the source of its
+ * class or the module of its Go package. Those of a C, C++ or Rust executable keep the origin that `own-code.ts` found in it.
+ */
+import { existsSync, readlinkSync } from 'node:fs'
+import { basename, dirname, isAbsolute, join, relative } from 'node:path'
+import {
+  cxxOrigin,
+  goPackage,
+  JVM_FILE,
+  namespacesOf,
+  type Origin,
+} from '../../../analysis/stacks/code-origin.ts'
+import { objectName } from '../../../analysis/stacks/frame-name.ts'
+import { regroup } from '../../../analysis/stacks/merge-profiles.ts'
+import type { Frame, Profile } from '../../../analysis/stacks/profile.ts'
+import { checkoutAround, isWithin } from '../../machine/files/read.ts'
+import { readText, unlessGone } from '../../machine/process-info.ts'
+import { filesIn } from './find-definitions.ts'
+
+/** Says whether a frame lies in the repository. Undefined for a frame of another language. */
+type Test = (frame: Frame) => boolean | undefined
+
+/** Folders in which tools put other people's code. */
+const INSTALLED = /(?:^|\/)(?:\.[^/]+|node_modules|site-packages|vendor|_deps|vcpkg_installed)\//
+const ENVIRONMENT_MARKERS = ['pyvenv.cfg', 'conda-meta']
+const JVM_SOURCE = /\.(?:java|kt|scala)$/
+
+/** Call it while the members run. The result changes nothing if they run outside a git checkout. */
+export function repositoryOwners(pids: readonly number[]): (profile: Profile) => Profile {
+  const folders = pids.map((pid) => unlessGone('/', () => readlinkSync(`/proc/${pid}/cwd`)))
+  const roots = [...new Set(folders.flatMap((folder) => checkoutAround(folder) ?? []))]
+  const isInside = (path: string): boolean => roots.some((root) => isAuthorsFile(root, path))
+  const objects = pids.flatMap((pid) => readText(`/proc/${pid}/maps`).match(/\/.*\.so\b.*/g) ?? [])
+  const ownObjects = new Set([...new Set(objects)].filter(isInside).map(objectName))
+  const files = roots.flatMap((root) =>
+    filesIn(root, (name) => JVM_SOURCE.test(name) || name === 'go.mod').map((one) =>
+      join(root, one),
+    ),
+  )
+  const tests: Test[] = [
+    ({ file }) => (file.endsWith('.py') && isAbsolute(file) ? isInside(file) : undefined),
+    classTest(files.filter((path) => JVM_SOURCE.test(path))),
+    moduleTest(files.filter((path) => basename(path) === 'go.mod')),
+  ]
+  return (profile) => {
+    // A program may also be measured from another folder than its own.
+    const fitting = tests.filter((test) => profile.frames.some(test))
+    const originOf = (frame: Frame): Origin | undefined => {
+      if (frame.layer === 'stdlib') return undefined
+      if (ownObjects.has(frame.file)) return cxxOrigin(namespacesOf(frame.name)?.[0] ?? '')
+      const [isOwn] = fitting.flatMap((test) => test(frame) ?? [])
+      if (isOwn === undefined) return undefined
+      return isOwn ? 'own' : 'library'
+    }
+    return regroup(profile.title, profile.kind, [profile], {
+      frame: (frame) => ({ ...frame, layer: originOf(frame) ?? frame.layer }),
+    })
+  }
+}
+
+function isAuthorsFile(root: string, path: string): boolean {
+  if (!isWithin(root, path) || INSTALLED.test(relative(root, path))) return false
+  for (let folder = dirname(path); folder.length > root.length; folder = dirname(folder))
+    if (ENVIRONMENT_MARKERS.some((name) => existsSync(join(folder, name)))) return false
+  return true
+}
+
+/** By package, because a source file may hold several classes, and Kotlin's folders need not follow its packages. */
+function classTest(sources: readonly string[]): Test {
+  const packages = new Set(
+    sources.map((path) => /^\s*package\s+([\w.]+)/m.exec(readText(path))?.[1] ?? ''),
+  )
+  return ({ name, file }) =>
+    file === JVM_FILE ? packages.has(name.split('.').slice(0, -2).join('.')) : undefined
+}
+
+/** Only the packages of other repositories are in doubt. Their paths begin with a host. */
+function moduleTest(manifests: readonly string[]): Test {
+  const modules = manifests.flatMap(
+    (path) => /^module\s+"?([^\s"]+)/m.exec(readText(path))?.[1] ?? [],
+  )
+  return ({ name, file, layer }) => {
+    const path = file === JVM_FILE || layer === 'own' ? undefined : goPackage(name)
+    if (path === undefined || !/^[\w-]+\.[\w.-]+\//.test(path)) return undefined
+    return modules.some((module) => `${path}/`.startsWith(`${module}/`))
+  }
+}
