@@ -53,6 +53,7 @@ const DISK_CALL_NS = 200_000
 const RECEIVING = /poll|select|recv|^read|accept|futex|io_uring/
 /** So many of the waits in one call must have the same caller for it to stand for all. */
 const AGREEING = { count: 3, share: 0.8 }
+const LIBC_PREFIX = /^_*(?:GI_+)?(?:libc_)?/
 const MAPPING = /^(?:mmap|munmap|mremap|mprotect|brk)$/
 /** Several goroutines may park in one leg. One that waits in a select or on a socket is usually idle, and never counts. */
 const GO_WAITS_BY_RANK = [/^(?:time\.Sleep|sync\.)/, /^runtime\.chanrecv/, /^runtime\.gc/]
@@ -238,8 +239,11 @@ function sampledEntry(
   // The kernel's functions may have no names for this user, so those of libc and the runtime count too.
   const purposes = call === 'futex' ? ['lock', 'thread'] : [purposeOfCall(call)]
   const isInCall = (frames: readonly Frame[]): boolean => {
-    const purpose = purposeOfWait(frames.slice(frames.findLastIndex(isOwn) + 1))
-    return systemCallIn(frames) === call || (purpose !== undefined && purposes.includes(purpose))
+    const callees = frames.slice(frames.findLastIndex(isOwn) + 1)
+    const purpose = purposeOfWait(callees)
+    const hasWrapper = callees.some(({ name }) => name.replace(LIBC_PREFIX, '') === call)
+    const hasPurpose = purpose !== undefined && purposes.includes(purpose)
+    return systemCallIn(frames) === call || hasWrapper || hasPurpose
   }
   const sampled = nearby.find((one) => one.stack.some(isOwn) && isInCall(one.stack))
   return sampled && [...sampled.stack.filter(({ layer }) => layer !== 'kernel'), ...stack]
@@ -257,7 +261,9 @@ export function withCallersShared(trips: readonly TracedTrip[]): TracedTrip[] {
   for (const [key, waits] of Map.groupBy(named, keyOf)) {
     const byCaller = Map.groupBy(waits, ({ stack }) => stack.findLast(isOwn)?.name)
     const leastCount = Math.max(AGREEING.count, AGREEING.share * waits.length)
-    const [wait] = [...byCaller.values()].find(({ length }) => length >= leastCount) ?? []
+    const agreeing = [...byCaller.values()].find(({ length }) => length >= leastCount) ?? []
+    // A flush blocks in several of the kernel's functions, and only some show that it waits for the disk.
+    const wait = agreeing.find(({ stack }) => purposeOfWait(stack)) ?? agreeing[0]
     if (wait !== undefined) shared.set(key, wait.stack)
   }
   const completed = (time: StackTime): StackTime => {

@@ -1,5 +1,6 @@
 /** The stages of a timed comparison, in their order. Each stores its runs in the plan's folder, and makes only those that are missing. */
 import { availableParallelism } from 'node:os'
+import { median } from 'simple-statistics'
 import { rttChangeS } from '../../analysis/compare/changes/rtt-cause.ts'
 import { needsTracing } from '../../analysis/compare/judgement/counted-stage.ts'
 import { changeOfTime } from '../../analysis/compare/judgement/weigh-trials.ts'
@@ -142,10 +143,20 @@ async function trace(
   return await explainSides({ ...pairing, ...question, folder, leakTrials, waiting }, plan)
 }
 
+/** A wait costs a little CPU time too. */
+const MOSTLY_WORK = 0.75
+
 function slowdownOf(comparison: Comparison, { blocks }: MeasuredBlocks): Slowdown | undefined {
   const delayS = rttChangeS(comparison) ?? 0
   if (delayS <= 0) return undefined
-  return { delayS, probesPerS: sampleRateOf(blocks.flatMap(({ candidate }) => candidate ?? [])) }
+  const probesPerS = sampleRateOf(blocks.flatMap(({ candidate }) => candidate ?? []))
+  const addedCores = blocks.flatMap(({ base, candidate }) =>
+    base?.cpu.perAgent && candidate?.cpu.perAgent
+      ? (candidate.cpu.perAgent - base.cpu.perAgent) * candidate.config.nodes
+      : [],
+  )
+  const isWork = addedCores.length > 0 && median(addedCores) / probesPerS > MOSTLY_WORK * delayS
+  return { delayS, probesPerS, isWork }
 }
 
 /** Frequent collections multiply a member's CPU use. Beside the traced clusters, busy members would overload the machine. */

@@ -11,9 +11,9 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const skip = (await networkMissing()) || (process.getuid?.() !== 0 && 'needs root')
 
-async function recordOf(command, plant, cwd, variables = '', duration = '3s') {
+async function recordOf(command, plant, cwd, variables = '', duration = '3s', language = 'c') {
   mkdirSync(join(cwd, 'truth'))
-  const subject = `env PING_MS=10 ${variables} ${buildMember('c', cwd)} {address} {seed} ${plant} ${cwd}/truth`
+  const subject = `env PING_MS=10 ${variables} ${buildMember(language, cwd).join(' ')} {address} {seed} ${plant} ${cwd}/truth`
   const { code, stdout, stderr } = await cli([command, subject, '-d', duration, '--json'], { cwd })
   assert.equal(code, 0, stderr)
   return JSON.parse(stdout)
@@ -86,6 +86,20 @@ describe('the round trips of another program', { skip }, () => {
     // The members write down each ack, and four of them probe ten times a second. So none was sent a ping of ours.
     const times = readTruth(join(folder.path, 'truth')).map(({ fromS }) => fromS)
     assert.ok(times.length <= 40 * (Math.max(...times) - Math.min(...times)) + 8)
+  })
+
+  test('are traced in a second cluster for Python, which leaves no file in the folder', async () => {
+    await using folder = await temporaryFolder()
+    const variables = `LATE_EVERY=1 DELAY_US=2000 PING_MS=100 sh -c 'echo >>starts; exec "$@"' sh`
+    const record = await recordOf('run', 'work', folder.path, variables, '5s', 'python')
+    const { work, sources } = record.typicalRoundTrip?.traced ?? {}
+    assert.equal(
+      work?.costs[0].function.name,
+      'planted_work',
+      JSON.stringify(record.typicalRoundTrip),
+    )
+    assert.match(sources.planted_work, /^member\.py:\d+$/)
+    assert.equal(readFileSync(join(folder.path, 'starts'), 'utf8'), '\n'.repeat(4))
   })
 
   test('show the call and the function of a planted sleep, which the CPU profile leaves out', async () => {

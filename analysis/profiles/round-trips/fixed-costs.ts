@@ -6,7 +6,7 @@
 import { getOrInsert } from '../../records/get-or-insert.ts'
 import { isEntryPoint } from '../../round-trips/sites.ts'
 import { systemCallIn } from '../../round-trips/wait-purpose.ts'
-import { goPackage, JVM_FILE } from '../../stacks/code-origin.ts'
+import { goPackage, JVM_FILE, namespacesOf } from '../../stacks/code-origin.ts'
 import type { Frame } from '../../stacks/profile.ts'
 import { activityOfFrame } from '../metrics/activities.ts'
 
@@ -50,6 +50,8 @@ export function withFixedCostsApart(
     const owner = stack.findLast(isOwn)
     if (owner === undefined || !hidesInlined(owner)) return stack
     if (!isEntryPoint(owner) && !isLoop(owner)) return stack
+    // A call into the standard library, such as one that compiles a regular expression, shows where in the loop to look.
+    if (!isEntryPoint(owner) && isStandardCall(callees[0])) return stack
     const inLibrary = callees.some((frame) => isLibrary(frame) && !isLoop(frame))
     return activities.length > 0 || inLibrary ? callees : [LOOP]
   }
@@ -82,6 +84,10 @@ export function loopsAmong(stacks: readonly Stack[], isOwn: (frame: Frame) => bo
     receives: (stack) => makes(RECEIVES, stack),
     sends: (stack) => makes(SENDS, stack),
   }
+}
+
+function isStandardCall(callee: Frame | undefined): boolean {
+  return callee?.layer === 'stdlib' && namespacesOf(callee.name) !== undefined
 }
 
 function isLibrary({ layer }: Frame): boolean {

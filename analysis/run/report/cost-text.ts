@@ -49,7 +49,7 @@ export function foreignText(
   const { ownShare = 1, mainLibrary, samples } = work
   if (sources === undefined || samples < SAMPLES.toRank || ownShare >= WORTH.first) return undefined
   if (mainLibrary === undefined || mainLibrary.share < WORTH.further) return undefined
-  const [own, other] = [ownShare, mainLibrary.share].map(roundedPercent)
+  const [own, other] = [ownShare, mainLibrary.share].map((share) => roundedPercent(share))
   return `little of ${whole} is your own code (${own}): ${other} is in ${mainLibrary.name}`
 }
 
@@ -63,7 +63,10 @@ function costText(cost: WorkCost, traced: Sources): string {
   if (own === undefined) return activity ?? ''
   const where = activity === undefined ? 'in' : `${activity}, called from`
   if (isForeign(cost, traced)) return `${where} ${shortName(own.name)}, which is a library's code`
-  const script = SCRIPT.test(own.file) ? `${own.file}${own.line ? `:${own.line}` : ''}` : undefined
+  // A loader such as tsx puts all of a file on its first line.
+  const script = SCRIPT.test(own.file)
+    ? `${own.file}${own.line > 1 ? `:${own.line}` : ''}`
+    : undefined
   const name = `${shortName(own.name)}${sourceText(own.name, traced, script)}`
   return `${where} ${name}${call ? `, mostly in ${shortName(call)}` : ''}`
 }

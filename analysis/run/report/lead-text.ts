@@ -34,7 +34,12 @@ export const MOST = 0.6
 
 export function leadBlocks(typical: TypicalRoundTrip | undefined, whole?: MemberWork): Block[] {
   const ofWhole = memberWorkSentences(whole)
-  if (typical?.traced === undefined) return presentOf([textOf(...ofWhole)])
+  if (typical?.traced === undefined) {
+    const tooLittle =
+      whole &&
+      `a member does too little work to name a function (${plural(whole.samples, 'sample')})`
+    return presentOf([ofWhole.length > 0 ? textOf(...ofWhole) : textOf(tooLittle)])
+  }
   const { traced } = typical
   if (hasLittleToGain(typical)) return presentOf([textOf(littleText(typical))])
   const leads = shownLeads(typical, traced).map(({ text }) => text)

@@ -35,6 +35,7 @@ import {
   type SideTrial,
   type TrialReadings,
 } from './perform-trial.ts'
+import { typicalProbesMs } from './probe-activities.ts'
 import {
   isForTail,
   notComparedWarning,
@@ -168,7 +169,8 @@ async function runAndStore(
   const asked = await question
   const toolsMs = request.phases.tracingMs + request.phases.profilingMs
   if ((asked.deadline?.leftMs ?? Infinity) <= toolsMs) timeUp.abort()
-  const expectedMs = (isSerial ? TRIALS : 1) * (toolsMs + AROUND_TOOLS_MS)
+  const tripsMs = asked.slowdown ? typicalProbesMs(asked.slowdown) : 0
+  const expectedMs = (isSerial ? TRIALS : 1) * (toolsMs + tripsMs + AROUND_TOOLS_MS)
   if (!limited.aborted) observer.note(announcement(asked, expectedMs))
   const untilDeadline = async (passed: AbortSignal): Promise<Explanation> => {
     using _passed = onAbort(passed, () => timeUp.abort())

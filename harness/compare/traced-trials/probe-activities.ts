@@ -27,7 +27,9 @@ const SLOW = { wanted: 12, ms: { min: 3000, max: 25_000 }, samples: 5, hz: { min
 /** For each cluster. That is enough to recognize the threads that usually answer, and the waits of idle ones. */
 const ORDINARY_PROBES = 40
 /** The recording ends when each cluster should have had the wanted number of probes, and the delay that number of samples. */
-const TYPICAL = { wanted: 80, samples: 100, max: 1000, ms: { min: 1500, max: 15_000 }, share: 0.8 }
+const TYPICAL = { samples: 100, max: 1000, ms: { min: 1500, max: 15_000 }, share: 0.8 }
+/** Without root, only some waits in a hundred get a sample, which shows their function. */
+const PROBES_WANTED = { forWork: 6, forWait: 80 }
 const RECENT_MS = 4000
 
 export async function traceSlowProbes(
@@ -61,18 +63,23 @@ export async function traceSlowProbes(
   })
 }
 
+export function typicalProbesMs({ delayS, probesPerS, isWork }: Slowdown): number {
+  const least = isWork ? PROBES_WANTED.forWork : PROBES_WANTED.forWait
+  const wanted = Math.max(least, TYPICAL.samples / (delayS * FREQUENCY_HZ))
+  return clamp((1000 * wanted) / probesPerS, TYPICAL.ms)
+}
+
 /** The typical probes are returned as the `ordinary` ones. */
 export async function traceTypicalProbes(
   clusters: readonly SteadyCluster[],
-  { delayS, probesPerS }: Slowdown,
+  slowdown: Slowdown,
   session: Session,
 ): Promise<TracedProbes[]> {
-  const wanted = Math.max(TYPICAL.wanted, TYPICAL.samples / (delayS * FREQUENCY_HZ))
   using excuses = new DisposableStack()
   for (const cluster of clusters) excuses.use(cluster.excuse())
   const traced = await trace(clusters.map(tracedOf), session, {
     choose: (trips) => nearestToMedian(trips.slice(-TYPICAL.max), lengthOf, TYPICAL.share),
-    durationMs: clamp((1000 * wanted) / probesPerS, TYPICAL.ms),
+    durationMs: typicalProbesMs(slowdown),
   })
   // The waits of idle threads and the work of a rival last as long as the round trip, whatever holds it up.
   const isOwn = ({ activity }: StackTime): boolean => activity !== 'rival'

@@ -10,7 +10,12 @@ import type { Reading, StackTable } from './instruments.ts'
 import type { SteadyCluster } from './steady-cluster.ts'
 
 /** A higher median RTT. `probesPerS` is the rate of one timed cluster. */
-export type Slowdown = { readonly delayS: number; readonly probesPerS: number }
+export type Slowdown = {
+  readonly delayS: number
+  readonly probesPerS: number
+  /** The members' CPU use rose by most of the delay, so the profile of all their work will show it too. */
+  readonly isWork?: boolean
+}
 
 export const REPEAT_ADVICE = 'To repeat the untimed trials, resume the measurement with --resume.'
 

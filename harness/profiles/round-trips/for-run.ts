@@ -10,17 +10,20 @@ import type {
 } from '../../../analysis/records/round-trip-steps.ts'
 import { largeStates } from '../../../analysis/round-trips/typical.ts'
 import { clamp } from '../../../analysis/statistics/clamp.ts'
+import type { TrialSpec } from '../../cluster/trial-cluster.ts'
 import { ElfFile } from '../../machine/elf-file.ts'
+import { messageOf } from '../../machine/errors.ts'
 import { isWithin } from '../../machine/files/read.ts'
 import { readCommandLine, readProcess } from '../../machine/process-info.ts'
-import { runtimeOf } from '../process-runtime.ts'
+import { type Runtime, runtimeOf } from '../process-runtime.ts'
 import { samplesFileOf } from '../python/in-process.ts'
+import { prepareUntimedPython } from '../python/untimed-cluster.ts'
 import { findDefinitions } from '../symbols/find-definitions.ts'
 import { withSubjectAsOwn } from '../symbols/own-code.ts'
 import { obstacleOf } from './profilers.ts'
 import { FREQUENCY_HZ, type TracedCluster, type TraceOptions, traceRoundTrips } from './tracer.ts'
 
-export type RunTracing = Pick<TraceOptions, 'earlier' | 'note'> & {
+type RunTracing = Pick<TraceOptions, 'earlier' | 'note'> & {
   readonly program: NonNullable<TraceOptions['program']>
   /** Undefined if no round trips were divided. */
   readonly typical: TypicalRoundTrip | undefined
@@ -33,15 +36,41 @@ export type RunTracing = Pick<TraceOptions, 'earlier' | 'note'> & {
 
 /** Attaching takes time for each member. */
 const MEMBERS_MAX = 4
-/** Attaching and reading take up to five seconds more. To check: `npm run bench -- causes`. */
-const DURATION_MS = { min: 3000, max: 15_000 }
+/** Attaching and reading take up to five seconds more. A JVM's profiler has a fixed rate. To check: `npm run bench -- causes`. */
+const DURATION_MS = { min: 3000, max: 10_000, maxOfJvm: 15_000 }
 /** Without the right to trace context switches, only some waits in a hundred get a sample, which shows their function. */
 const WANTED = { tripSamples: 300, waits: 200, workSamples: 1500 }
 /** On a busy machine the tools take longer, and one may hang. */
-const DEADLINE_MS = DURATION_MS.max + 30_000
+const DEADLINE_MS = DURATION_MS.maxOfJvm + 30_000
 const DEBUG_BUILD = /(?:^|\/)target\/(?:[^/]+\/)?debug\//
 const TOO_SLOW = { reason: 'tracing took too long', advice: 'Use flamegraph in place of run.' }
 const EXITED = { reason: 'a member exited while it was traced', advice: null }
+
+/**
+ * For a Python program, returns the function that traces a second cluster of `spec`, once the timed one has stopped. Undefined if
+ * the timed members have to be traced themselves.
+ */
+export async function planUntimed(
+  { members }: TracedCluster,
+  spec: TrialSpec,
+  { earlier: _, ...options }: RunTracing,
+): Promise<(() => Promise<RunTrace>) | undefined> {
+  if (!members.some(({ pid }) => runtimeOf(pid) === 'python')) return undefined
+  try {
+    const prepared = await prepareUntimedPython(
+      spec,
+      members.flatMap(({ pids }) => pids),
+    )
+    return async () => {
+      await using untimed = prepared
+      return await traceRun(untimed.start, options)
+    }
+  } catch (error) {
+    const reason = `a second cluster could change your files (${messageOf(error)})`
+    options.note?.(`Python's functions need py-spy here, because ${reason}.`)
+    return undefined
+  }
+}
 
 /** Empty after Ctrl-C. It never throws, because a failure costs only this explanation. */
 export async function traceRun(
@@ -75,7 +104,7 @@ async function trace(cluster: TracedCluster, options: RunTracing): Promise<RunTr
   if (typical === undefined && needsPySpy) return {}
   const result = await traceRoundTrips([{ ...cluster, members }], {
     ...options,
-    ...durationsOf(options, members.length),
+    ...samplingOf(options, runtimes),
     // Long work may be that of a lock's holder.
     hasWaits: states.length > 0,
     withOwners: (profile) => withSubjectAsOwn(profile, program.name),
@@ -86,7 +115,9 @@ async function trace(cluster: TracedCluster, options: RunTracing): Promise<RunTr
   const sites = typicalSites(trips, { states, waitsAlone: options.waitsAlone, hasGoroutines })
   const missesKernel = result.missesKernel === true
   const work = unnamed === undefined ? typicalWork(trips, missesKernel) : undefined
-  const whole = result.unnamed === undefined ? wholeWork(result.work ?? []) : undefined
+  // Between two rare probes, a member shows only its idle work.
+  const missesProbes = options.timed.answers > 0 && result.clusters[0]?.count === 0
+  const whole = result.unnamed || missesProbes ? undefined : wholeWork(result.work ?? [])
   const costs = [work, whole].flatMap((one) => one?.costs ?? [])
   const names = [
     ...sites.flatMap(({ cause }) => cause.function ?? []),
@@ -115,19 +146,29 @@ async function trace(cluster: TracedCluster, options: RunTracing): Promise<RunTr
   }
 }
 
-/** The tracing lasts until the round trips should have given enough samples, or else all work. It is no longer than the run. */
-function durationsOf(
+/**
+ * The tracing lasts until the round trips should have given enough samples, or else all work. It is no longer than the run. If that is
+ * too short, it samples twice as often.
+ */
+function samplingOf(
   { typical, timed, program }: RunTracing,
-  members: number,
-): Required<Pick<TraceOptions, 'durationMs' | 'workMs'>> {
+  runtimes: readonly Runtime[],
+): Required<Pick<TraceOptions, 'durationMs' | 'workMs' | 'frequencyHz'>> {
+  const members = runtimes.length
   const msFor = (wanted: number, perS: number): number => (1000 * wanted) / (members * perS)
   const workMs = program.isBuiltIn ? 0 : msFor(WANTED.workSamples, timed.cpuS * FREQUENCY_HZ)
   const tripsMs = (one: TypicalRoundTrip): number =>
     largeStates(one).some((state) => state !== 'running')
       ? msFor(WANTED.waits, timed.answers)
       : msFor(WANTED.tripSamples, timed.answers * one.peerS.running * FREQUENCY_HZ)
-  const wantedMs = Math.min(typical ? tripsMs(typical) : workMs, timed.ms)
-  return { durationMs: clamp(wantedMs, DURATION_MS), workMs }
+  const wantedMs = typical ? tripsMs(typical) : workMs
+  const max = runtimes.includes('jvm') ? DURATION_MS.maxOfJvm : DURATION_MS.max
+  const durationMs = clamp(Math.min(wantedMs, timed.ms), { min: DURATION_MS.min, max })
+  return {
+    durationMs,
+    workMs,
+    frequencyHz: wantedMs > durationMs ? 2 * FREQUENCY_HZ : FREQUENCY_HZ,
+  }
 }
 
 function hasDebugInformation(pid: number): boolean {

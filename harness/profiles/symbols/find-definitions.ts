@@ -13,7 +13,7 @@ const likeC = (name: string): string =>
 
 /** A declared function, an assigned one, or a method. */
 const likeJavaScript = (name: string): string =>
-  String.raw`\bfunction\*? ${name}\b|\b(?:const|let) ${name} = (?:async )?(?:\(|function|\w+ =>)|\b${name}(?: =|:) (?:async )?function\b|^\s*(?:(?:async|static) )*${name} ?\([^()]*\).*\{$`
+  String.raw`\bfunction\*? ${name}\b|\b(?:const|let) ${name} = (?:async )?(?:\(|function|\w+ =>)|\b${name}(?: =|:) (?:async )?function\b|^\s*(?:(?:async|static|private|protected|public) )*${name} ?\([^()]*\).*\{$|^\s*(?:(?:async|static|private|protected|public) )+${name}\($`
 
 /** The pattern of a definition's first line, by file extension. */
 const DEFINITIONS: Readonly<Record<string, (name: string) => string>> = {

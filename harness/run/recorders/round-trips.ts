@@ -6,7 +6,9 @@ import type { RunTrace, Undivided } from '../../../analysis/records/round-trip-s
 import { Divider } from '../../../analysis/round-trips/divider.ts'
 import type { ExchangeLog } from '../../../analysis/round-trips/legs.ts'
 import { largeStates, restsOnMost, whyNotTypical } from '../../../analysis/round-trips/typical.ts'
+import type { ProbeLog } from '../../cluster/packets/probe-log.ts'
 import { stepSpans } from '../../cluster/telemetry/step-spans.ts'
+import type { TrialSpec } from '../../cluster/trial-cluster.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { readProcess } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
@@ -16,9 +18,6 @@ import {
   type RecordedMember,
   SwitchRecorder,
 } from '../../machine/switches/switch-recorder.ts'
-import { runtimeOf } from '../../profiles/process-runtime.ts'
-import type { RunTracing } from '../../profiles/round-trips/for-run.ts'
-import type { TracedCluster } from '../../profiles/round-trips/tracer.ts'
 import { RoundTripLog } from '../record/round-trip-log.ts'
 import type { Run } from '../run-state.ts'
 import type { PacketsRecorder } from './packets.ts'
@@ -97,22 +96,14 @@ export function roundTripsRecorder(
       if (!isRecording || probes === undefined) return
       pass(probes.exchanges, true)
       if (formation?.kind === 'partial' && formation.isSilent) return
-      const members = answeringMembers(run, log)
-      const tracing = tracingOf(run, log, members.length)
-      if (tracing === undefined) return
-      traceAlone = await planPythonTrace(run, members, tracing)
-      if (traceAlone !== undefined) return
-      using _priority = run.comeForward()
-      packets?.conclude()
-      const tripsIn = (window: Period) =>
-        probes.flush().then(() => probes.exchanges.answersIn(window))
-      const withEarlier = { ...tracing, earlier: log.divider }
-      trace = await run.whileTraced(() =>
-        traceCluster(run, async () => ({ members, tripsIn }), withEarlier),
-      )
+      const traced = await traceMembers(run, log, packets, probes)
+      if (typeof traced === 'function') traceAlone = traced
+      else trace = traced
     },
     async explainAlone() {
-      if (traceAlone !== undefined) trace = await traceAlone()
+      if (traceAlone === undefined) return
+      run.phases.enter('tracing')
+      trace = await traceAlone()
     },
     part: () => (trace.work ? { memberWork: trace.work } : {}),
     revise(record) {
@@ -139,58 +130,56 @@ function seeksLead({ plan: { options } }: Run): boolean {
   return isSingleRun === true && !program.isBuiltIn && durationMs >= LEAD_RUN_MS_MIN
 }
 
-/** Undefined if there is nothing to explain. */
-function tracingOf(run: Run, log: RoundTripLog, members: number): RunTracing | undefined {
+/** Empty if there is nothing to explain. A function traces members of its own, once those of the run have stopped. */
+async function traceMembers(
+  run: Run,
+  log: RoundTripLog,
+  packets: PacketsRecorder | undefined,
+  probes: ProbeLog,
+): Promise<RunTrace | (() => Promise<RunTrace>)> {
   // A fault changes what members do, so the time after it does not stand for the run.
-  if (run.faults.length > 0 || run.stop.aborted) return undefined
+  if (run.faults.length > 0 || run.stop.aborted) return {}
   const { measurement, plan, sampler } = run
   const { program, durationMs } = plan.options
   const { totalCount } = measurement.cycles.rtts
   const { recorded } = log.typical
   const typical = recorded && restsOnMost(recorded, totalCount) ? recorded : undefined
-  const hasLargeState = typical !== undefined && largeStates(typical).length > 0
-  if (!seeksLead(run) && !hasLargeState) return undefined
+  if (!seeksLead(run) && (typical === undefined || largeStates(typical).length === 0)) return {}
+  using _priority = run.comeForward()
+  packets?.conclude()
+  const { planUntimed, traceRun } = await import('../../profiles/round-trips/for-run.ts')
+  const members = answeringMembers(run, log)
   const usages = measurement.processes.flatMap((process) => sampler.usageOf(process) ?? [])
-  const memberS = (members * durationMs) / 1000
+  const memberS = (members.length * durationMs) / 1000
   const cpuS = sum(usages.map((usage) => usage.cpuS)) / memberS
-  return {
+  const tripsIn = (window: Period) => probes.flush().then(() => probes.exchanges.answersIn(window))
+  const cluster = { members, tripsIn }
+  const options = {
     typical,
     timed: { ms: durationMs, answers: totalCount / memberS, cpuS },
     program,
     waitsAlone: typical !== undefined && log.typical.waitsAlone,
+    earlier: log.divider,
     note: run.note,
     signal: run.stop,
   }
-}
-
-async function traceCluster(
-  run: Run,
-  open: () => Promise<TracedCluster>,
-  tracing: RunTracing,
-): Promise<RunTrace> {
+  const untimed = program.isBuiltIn
+    ? undefined
+    : await planUntimed(cluster, specAgain(run), options)
+  if (untimed !== undefined) return untimed
   run.phases.enter('tracing')
-  const { traceRun } = await import('../../profiles/round-trips/for-run.ts')
-  return await traceRun(open, tracing)
+  return await run.whileTraced(() => traceRun(async () => cluster, options))
 }
 
-/** Undefined if the timed members have to be traced themselves. */
-async function planPythonTrace(
-  run: Run,
-  members: TracedCluster['members'],
-  tracing: RunTracing,
-): Promise<(() => Promise<RunTrace>) | undefined> {
-  if (!seeksLead(run) || !members.some(({ pid }) => runtimeOf(pid) === 'python')) return undefined
-  const { prepareUntimedPython } = await import('./untimed-python.ts')
-  const pids = members.flatMap((member) => member.pids)
-  const prepared = await prepareUntimedPython(run, pids).catch((error: unknown) =>
-    run.note(
-      `Python's functions need py-spy here, because a second cluster could not be kept from your files: ${messageOf(error)}.`,
-    ),
-  )
-  if (!prepared) return undefined
-  return async () => {
-    await using untimed = prepared
-    return await traceCluster(run, untimed.start, tracing)
+/** Another cluster like that of the run. */
+function specAgain({ plan, stop: signal, packetObserver }: Run): TrialSpec {
+  const { program, protocol, nodes, seed, basePort, updates } = plan.options
+  const [timedChoice] = packetObserver?.responseTimes.requestKinds ?? []
+  return {
+    ...{ program, protocol, nodes, seed, basePort, updates, signal },
+    recipe: plan.trial?.recipe.place ? plan.trial.recipe : undefined,
+    isVirtual: plan.scenario.world === 'virtual-network',
+    packets: { timedChoice },
   }
 }
 

@@ -111,3 +111,20 @@ test('a long sample does not make work of a wait for a CPU', () => {
   const { sites, unscheduled } = reportOf(LATE, ['wall 1 1050 1000 main hash']).report.slow
   assert.deepEqual([sites, unscheduled], [[], 4])
 })
+
+test("a wait in write gets its caller from a sample in libc, if the kernel's names are hidden", () => {
+  const trip = new Peer().answer(SLEEP, 1100)
+  const kernel = (name) => ({ name, file: '[kernel]', line: 0, layer: 'kernel' })
+  const callerAfter = (wrapper) => {
+    const stacks = new TripStacks(
+      () => [1],
+      () => ['__se_sys_write', 'io_schedule'].map(kernel),
+    )
+    const read = stacks.ask(trip, trip.steps)
+    const atS = trip.steps.find(({ state }) => state === 'asleep').fromNs / 1e9 - 1e-6
+    const stack = ['record', '__dprintf', wrapper].map(frameOf)
+    stacks.take(periodProfile('on-cpu', [{ tid: 1, atS, weightS: 1e-4, stack }], stacks.periods))
+    return read().times.find(({ activity }) => activity === 'waits').stack[0].name
+  }
+  assert.deepEqual(['__GI___libc_write', '__memcpy'].map(callerAfter), ['record', '__se_sys_write'])
+})

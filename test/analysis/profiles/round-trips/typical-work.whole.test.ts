@@ -27,3 +27,31 @@ test('sleeping and sending count for no function of the whole work', () => {
   assert.deepEqual([work.schedulingShare, work.packetsShare].map(percent), [50, 30])
   assert.equal(wholeWork([]), undefined)
 })
+
+test('a receive loop is named for its calls into the standard library, but not for inlined code', () => {
+  const compile = frame('std::regex::compile', 'member', 'stdlib')
+  const work = wholeWork([
+    time(10, own('serve'), libc('recvfrom')),
+    time(30, own('serve')),
+    time(60, own('serve'), compile, libc('malloc')),
+  ])
+  assert.deepEqual(
+    work.costs.map((cost) => [cost.function.name, cost.call, cost.share.toFixed(2)]),
+    [['serve', compile.name, '0.60']],
+  )
+  assert.equal(work.loopShare.toFixed(2), '0.30')
+})
+
+test("a library's work is the author's only if one of their functions calls it", () => {
+  const library = (name) => frame(`github.com/hashicorp/${name}`, 'member', 'library')
+  const { ownShare, mainLibrary } = wholeWork([
+    time(4, own('main.report'), library('go-msgpack/codec.Encode')),
+    time(50, library('memberlist.decode'), library('go-msgpack/codec.Decode')),
+    time(20, library('memberlist.probe')),
+    time(26, library('memberlist.send'), libc('sendto')),
+  ])
+  assert.deepEqual(
+    [ownShare.toFixed(2), mainLibrary.name, mainLibrary.share.toFixed(2)],
+    ['0.04', 'github.com/hashicorp/memberlist', '0.70'],
+  )
+})

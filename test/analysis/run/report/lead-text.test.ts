@@ -118,18 +118,32 @@ test('the whole CPU use gives the lead only if the round trips cannot', () => {
     assert.match(said(typical), /^30 % of a member's CPU use is in merge/)
   for (const typical of [typicalOf({}), typicalOf({}, { costs: [LOGGING] })])
     assert.doesNotMatch(said(typical), /merge/)
-  assert.deepEqual(leadBlocks(undefined, { ...whole, samples: 79 }), [])
+  assert.match(leadBlocks(undefined, { ...whole, samples: 79 })[0].text, /^[^%]*79 samples[^%]*$/)
 })
 
 test('a profiled program without an RTT is led to compare, and to an edit only of its own code', () => {
-  const cost = { function: { name: 'memberlist.decode' }, isLibrary: true, share: 0.3 }
-  const stepOf = (sources) =>
+  const stepOf = (cost) =>
     nextStep({
       ...{ rtt: null, rttWithheld: 'no pairs', faults: [], measuredUnder: {} },
-      memberWork: wholeOf({ costs: [cost], sources }),
+      memberWork: wholeOf({ costs: [{ function: { name: 'decode' }, share: 0.3, ...cost }] }),
     }).text
-  assert.match(stepOf({}), /^To check an edit.*compare$/)
-  assert.match(stepOf({ 'memberlist.decode': 'util.go:40' }), /^Next, edit.*compare$/)
+  assert.match(stepOf({ isLibrary: true }), /^To check an edit.*compare$/)
+  assert.match(stepOf({}), /^Next, edit.*compare$/)
+})
+
+test("if little is the author's, the lead says whose it is", () => {
+  const costs = [{ function: { name: 'memberlist.decode' }, isLibrary: true, share: 0.3 }]
+  const mainLibrary = { name: 'github.com/hashicorp/memberlist', share: 0.55 }
+  const said = (ownShare) =>
+    leadBlocks(undefined, wholeOf({ costs, mainLibrary, ownShare }))[0].text
+  assert.match(said(0.02), /2 %.* 55 % is in github.com\/hashicorp\/memberlist\.$/)
+  assert.match(said(0.2), /^30 % .* memberlist\.decode/)
+})
+
+test('a build with debug information is not asked for it', () => {
+  const said = (more) => leadBlocks(undefined, wholeOf({ loopShare: 0.4, ...more }))[0].text
+  assert.match(said({}), /debug information/)
+  assert.doesNotMatch(said({ namesInlined: true }), /debug information/)
 })
 
 test('the work of a hand-over counts only with enough samples', () => {

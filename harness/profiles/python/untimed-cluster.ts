@@ -4,7 +4,7 @@
  */
 import { join, relative, resolve } from 'node:path'
 import { memberPid } from '../../cluster/processes/member-pid.ts'
-import { startTrialCluster } from '../../cluster/trial-cluster.ts'
+import { startTrialCluster, type TrialSpec } from '../../cluster/trial-cluster.ts'
 import { UserError } from '../../machine/errors.ts'
 import { checkoutAround, isWithin } from '../../machine/files/read.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
@@ -13,11 +13,10 @@ import { filesWrittenBy } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 import { NoViewError, openView } from '../../machine/views/open-view.ts'
 import { waitFor } from '../../machine/wait.ts'
-import { pythonLaunch } from '../../profiles/python/in-process.ts'
-import type { TracedCluster } from '../../profiles/round-trips/tracer.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { EVENT_WAIT_MS } from '../../subjects/observed-command.ts'
-import type { Run } from '../run-state.ts'
+import type { TracedCluster } from '../round-trips/tracer.ts'
+import { pythonLaunch } from './in-process.ts'
 
 export interface UntimedPython extends AsyncDisposable {
   /** Call it when the timed members have stopped. Disposing of this object stops the new ones. */
@@ -31,7 +30,7 @@ const NOT_THE_AUTHORS = /^\/(?:dev|proc|sys)\/|\/swimbench-\w{6}\//
 
 /** Throws `NoViewError` if further members could change the author's files. `pids` are the processes of the timed ones. */
 export async function prepareUntimedPython(
-  run: Run,
+  spec: TrialSpec,
   pids: readonly number[],
 ): Promise<UntimedPython> {
   const folder = checkoutAround(process.cwd()) ?? process.cwd()
@@ -46,9 +45,9 @@ export async function prepareUntimedPython(
   await Promise.all([layer, hook].map(makeFolder))
   resources.use(await openView(folder, layer, []))
   const owned = resources.move()
-  const program = movedToLayer(run.plan.options.program, folder, layer)
+  const program = movedToLayer(spec.program, folder, layer)
   return {
-    start: () => start(run, program, hook, owned),
+    start: () => start({ ...spec, program }, hook, owned),
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   }
 }
@@ -67,19 +66,14 @@ function movedToLayer(program: MemberProgram, folder: string, layer: string): Me
 }
 
 async function start(
-  { plan, stop: signal, packetObserver }: Run,
-  program: MemberProgram,
+  spec: TrialSpec,
   hook: string,
   resources: AsyncDisposableStack,
 ): Promise<TracedCluster> {
-  const { protocol, nodes, seed, basePort, updates } = plan.options
-  const [timedChoice] = packetObserver?.responseTimes.requestKinds ?? []
   const started = await startTrialCluster({
-    ...{ program, protocol, nodes, seed, basePort, updates, signal },
-    recipe: plan.trial?.recipe.place ? plan.trial.recipe : undefined,
-    isVirtual: plan.scenario.world === 'virtual-network',
+    ...spec,
     launch: await pythonLaunch(hook),
-    packets: { timedChoice, skipsStartUp: true, isUnwatched: true, pairs: true },
+    packets: { ...spec.packets, skipsStartUp: true, isUnwatched: true, pairs: true },
     eventWaitMs: EVENT_WAIT_MS.short,
   })
   const { cluster, probes, formation } = resources.use(started)
@@ -87,7 +81,7 @@ async function start(
   resources.use(cluster.excuse())
   probes.isWarm = true
   started.startWorkload()
-  await waitFor(WARM_UP_MS, signal)
+  await waitFor(WARM_UP_MS, spec.signal)
   // The first report marks the end of the warm-up for inferred cycles.
   await probes.flush()
   const members = cluster.slots.map(async (slot) => {
