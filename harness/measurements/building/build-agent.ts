@@ -16,7 +16,7 @@ import { digestOf, hashFiles } from '../../subjects/fingerprint.ts'
 import { ownAgent } from '../../subjects/own-agent.ts'
 import { ADAPTER_FILE } from '../../subjects/project-folder.ts'
 import type { SettingsRequest } from '../../subjects/settings.ts'
-import { cacheFolder, foldersOfBuild, listBuilds, readMark, writeMark } from './build-cache.ts'
+import { cacheFolder, foldersOfBuild, listBuilds, readMark } from './build-cache.ts'
 import {
   type BuildOptions,
   type BuildSteps,
@@ -156,7 +156,6 @@ async function cachedBuild(
   // Native packages that were compiled for another Node may not run on this one.
   if (mark?.times && mark.node === process.version && existsSync(join(tree, AGENT_ENTRY))) {
     for (const text of mark.missing ?? []) observer.note(text)
-    await writeMark(folder, { ...mark, usedAt: new Date().toISOString() })
     return tree
   }
   if (holdsMovedRepository(folder)) {

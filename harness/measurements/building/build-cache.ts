@@ -27,6 +27,7 @@ const mark = z.object({
   installed: z.string(),
   /** Version of the harness's Node, which builds our agent. */
   node: z.string(),
+  /** Earlier releases require it. Eviction goes by the time of the folder. */
   usedAt: z.iso.datetime(),
   /** A sentence for each submodule or Git LFS file that the checkout lacks. */
   missing: z.array(z.string()).optional(),
@@ -58,7 +59,7 @@ export function writeMark(folder: string, content: BuildMark): Promise<void> {
   return writeStored(folder, MARK_FILE, content)
 }
 
-/** All complete builds, most recently used first. */
+/** All complete builds. */
 export async function listBuilds(cache: string): Promise<(BuildFolders & { mark: BuildMark })[]> {
   const names = await readdir(cache).catch(() => [])
   const builds = names.map(async (name) => {
@@ -66,8 +67,7 @@ export async function listBuilds(cache: string): Promise<(BuildFolders & { mark:
     const buildMark = await readMark(folders.folder)
     return buildMark === undefined ? [] : [{ ...folders, mark: buildMark }]
   })
-  const completeBuilds = (await Promise.all(builds)).flat()
-  return completeBuilds.sort((a, b) => (a.mark.usedAt < b.mark.usedAt ? 1 : -1))
+  return (await Promise.all(builds)).flat()
 }
 
 /** Programs that hold a file lock for as long as a child program runs, with their arguments. */

@@ -14,7 +14,6 @@ import { isRegular, isWithin, readText } from '../../machine/files/read.ts'
 import { removeFolder } from '../../machine/files/write.ts'
 import { refuse } from '../../machine/option.ts'
 import { foldersAbove } from '../../machine/tool-folders.ts'
-import { variablesOf } from '../../machine/variables.ts'
 import { NoViewError } from '../../machine/views/open-view.ts'
 import { viewAround } from '../../machine/views/view.ts'
 import { asksForChecks, buildScript } from '../../subjects/checked-build.ts'
@@ -82,7 +81,6 @@ type Site = Project &
     readonly revision: Revision
     readonly commit: Listing
     readonly cache: string
-    readonly prefix: string
     readonly locks: Locks
   }
 
@@ -140,14 +138,9 @@ async function buildAnew(
 ): Promise<BuiltProject> {
   const { repository, subfolder, start } = project
   const build = project.build ?? project.currentBuild
-  const [variables, commit, other] = await Promise.all([
-    variablesOf(repository, [build]).then(digestOf),
-    listCommit(repository, revision.checkout),
-    building.other && listCommit(repository, building.other.checkout),
-  ])
+  const commit = await listCommit(repository, revision.checkout)
+  const other = building.other && (await listCommit(repository, building.other.checkout))
   const cache = await realpath(building.cache ?? cacheFolder())
-  const recipe = digestOf([project.build ?? [start, project.currentBuild], subfolder, variables])
-  const prefix = `${revision.checkout}-${recipe}${isChecked(project) ? '-checked' : ''}-`
   await removeEarlierBuilds(cache, repository)
   const family: Family = families.get(keyOf(project)) ?? {
     obstacle: building.isRemote
@@ -159,7 +152,7 @@ async function buildAnew(
   families.set(keyOf(project), family)
   const others = [other ?? [], family.first?.commit ?? []].flat()
   const locks = await chooseLocks(repository, commit, others, family.first?.tree)
-  const site = { ...project, ...building, revision, commit, cache, prefix, locks }
+  const site = { ...project, ...building, revision, commit, cache, locks }
   if (family.first !== undefined) return await buildUndisturbed(site, family)
   const built = await buildFirst(site, family)
   family.first = { tree: built.tree, commit }
@@ -231,7 +224,10 @@ async function buildOnce(
   const build = site.build ?? site.currentBuild
   const { sources, scripts } = await findMemberFiles({ ...site, build }, commit)
   // Each build gets a path that none has had. Go's own cache does not see a changed C header, and would restore old output at an old path.
-  const folders = foldersOfBuild(site.cache, site.prefix + randomBytes(6).toString('hex'))
+  const folders = foldersOfBuild(
+    site.cache,
+    `${revision.checkout}-${randomBytes(6).toString('hex')}`,
+  )
   await useEntry(folders.folder)
   const { tree } = folders
   const wantsView = family.obstacle === undefined && !isBuiltInName(start)

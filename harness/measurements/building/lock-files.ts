@@ -5,7 +5,6 @@
  */
 
 import { basename, dirname, join } from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
 import { git, listFiles } from '../../machine/git.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
 import type { Listing } from './commit-files.ts'
@@ -73,8 +72,7 @@ export async function chooseLocks(
 
 /** Git's text lacks the final line break, and a working tree may have other line endings. */
 function areEqual(values: readonly object[]): boolean {
-  const [first, ...rest] = values.map((value) => JSON.stringify(value).replace(/\\[rn]/g, ''))
-  return rest.every((other) => isDeepStrictEqual(first, other))
+  return new Set(values.map((value) => JSON.stringify(value).replace(/\\[rn]/g, ''))).size === 1
 }
 
 async function textsAt({ location, entries }: Listing, paths: readonly string[]): Promise<Texts> {

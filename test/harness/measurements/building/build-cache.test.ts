@@ -31,7 +31,7 @@ describe('the cache', () => {
     }
   })
 
-  test('lists only complete builds, the most recently used first', async () => {
+  test('lists only complete builds', async () => {
     await using base = await temporaryFolder()
     for (const number of [2, 1, 3]) {
       await writeMark(foldersOfBuild(base.path, `commit-${number}`).folder, mark(number))
@@ -40,10 +40,11 @@ describe('the cache', () => {
     await writeMark(folder, { ...mark(4), usedAt: 'yesterday' })
     assert.equal(await readMark(folder), undefined)
     const builds = await listBuilds(base.path)
-    assert.deepEqual(
-      builds.map(({ mark }) => mark.checkout),
-      ['commit-3', 'commit-2', 'commit-1'],
-    )
+    assert.deepEqual(builds.map(({ mark }) => mark.checkout).sort(), [
+      'commit-1',
+      'commit-2',
+      'commit-3',
+    ])
   })
 })
 
