@@ -4,14 +4,19 @@ import type { SettingsRequest } from '../../subjects/settings.ts'
 import type { SideName } from '../side-names.ts'
 import { checkPrograms } from './check-programs.ts'
 import type { Revision } from './revision.ts'
-import { type Build, buildSide, projectAt, refuseOverwritten, type SideOptions } from './side.ts'
+import {
+  type Build,
+  type Builds,
+  buildSide,
+  projectAt,
+  refuseOverwritten,
+  type SideOptions,
+} from './side.ts'
 
 type PairOptions = SideOptions & {
   /** The runs start their first member as it is started after a build: on this machine, and without peers. */
   readonly startsAlone: boolean
 }
-
-type Builds = Record<SideName, Build>
 
 /** Once the base has let the whole deadline pass, nothing can be timed. The candidate only has to show whether it fixes that. */
 const SECOND_DEADLINE_MS = 10_000

@@ -51,6 +51,7 @@ export type Project = {
 }
 
 export type BuiltProject = BuiltCheckout & {
+  readonly commit: Listing
   /** The files that the commit lacks, and got from the working tree. */
   readonly supplied: Fingerprint
   /** The build read none of the commit's source code, so its output comes from elsewhere. */
@@ -272,7 +273,7 @@ async function buildOnce(
     )
   }
   const digests = Object.entries(given).map(([path, text]) => [path, digestOf(text)])
-  return { ...built, readsNoSource, supplied: Object.fromEntries(digests), hidden }
+  return { ...built, commit, readsNoSource, supplied: Object.fromEntries(digests), hidden }
 }
 
 /** Without a view, a build that changes to the author's folder would replace their files. */

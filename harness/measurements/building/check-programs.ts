@@ -18,14 +18,11 @@ import {
   programDigest,
   sourceDigest,
 } from '../../subjects/building/measured-program.ts'
-import type { SideName } from '../side-names.ts'
 import type { BuildOptions } from './build-checkout.ts'
 import type { Project } from './build-project.ts'
 import { findStaleFile } from './generated-files.ts'
 import { areIdentical, changedPaths, haveSameOutput } from './identical-builds.ts'
-import type { Build } from './side.ts'
-
-type Builds = Record<SideName, Build>
+import type { Build, Builds } from './side.ts'
 
 const GIVE_BUILD =
   "Add --build with the command that you use, such as --build 'make'. It is remembered for this folder."

@@ -15,14 +15,7 @@ import { ADAPTER_FILE } from '../../subjects/project-folder.ts'
 import { sampleCommand, sampleMember } from '../../subjects/sample-command.ts'
 import type { Subject } from '../../subjects/subject.ts'
 import type { BuiltProject } from './build-project.ts'
-import {
-  type CommitFiles,
-  isInert,
-  isMemberSource,
-  listCommit,
-  readCommitFiles,
-  TEST,
-} from './commit-files.ts'
+import { type CommitFiles, isInert, isMemberSource, readCommitFiles, TEST } from './commit-files.ts'
 import { filesAmong, type Observation, type Observing, observeMember } from './observe-member.ts'
 import { contentOf } from './program-content.ts'
 
@@ -229,17 +222,14 @@ async function describe(
   subject: Subject,
   built: BuiltProject,
 ): Promise<Pick<Inspected, 'executed' | 'files' | 'borrowed'>> {
-  const { tree, repository, checkout } = built
-  const { entries } = await listCommit(repository, checkout)
-  const blobs = new Map(entries.map(({ path, id }) => [path, id]))
-  const unread = [...blobs.keys()].filter(
-    (one) => !seen.some(({ path }) => path === join(tree, one)),
-  )
+  const { tree, repository } = built
+  const { entries, ids } = built.commit
+  const unread = [...ids.keys()].filter((one) => !seen.some(({ path }) => path === join(tree, one)))
   const files: ExecutedFile[] = []
   const borrowed: ExecutedFile[] = []
   for (const file of seen) {
     const { path } = file
-    if (isWithin(tree, path)) files.push(await fileOfTree(file, built, blobs))
+    if (isWithin(tree, path)) files.push(await fileOfTree(file, built))
     else if (isBelowLayer(path, built) && !DEPENDENCY.test(relative(repository, path))) {
       const ignored = await fileOfAuthor(file, repository)
       files.push(ignored)
@@ -288,11 +278,8 @@ async function describe(
   return { executed, files: commitFiles, borrowed: hasOwnCode ? [] : borrowed }
 }
 
-async function fileOfTree(
-  file: SeenFile,
-  { tree, checkedOutAtMs, beganAtMs, readsNoSource }: BuiltProject,
-  blobs: ReadonlyMap<string, string>,
-): Promise<ExecutedFile> {
+async function fileOfTree(file: SeenFile, built: BuiltProject): Promise<ExecutedFile> {
+  const { tree, commit, checkedOutAtMs, beganAtMs, readsNoSource } = built
   const path = relative(tree, file.path)
   const isOutput = BUNDLE.test(path) || (await isCompiledFile(file.path))
   const { mtimeMs } = statSync(file.path)
@@ -301,8 +288,8 @@ async function fileOfTree(
   const isBuilt = isOutput ? mtimeMs > beganAtMs && !readsNoSource : !isCheckedOut
   const origin = isBuilt ? 'built' : isOutput ? 'prebuilt' : 'source'
   const isCode = isOutput ? isBuilt : !file.isLauncher && isScript(file)
-  const marks = { ...(isCode && { isCode }), ...(isOutput && { blob: blobs.get(path) }) }
-  return { path, digest: file.digest, origin, ...marks }
+  const blob = isOutput && { blob: commit.entries.find((entry) => entry.path === path)?.id }
+  return { path, digest: file.digest, origin, ...(isCode && { isCode }), ...blob }
 }
 
 /** A file that git ignores. If a member starts it as a script, it is presumed to be generated. */

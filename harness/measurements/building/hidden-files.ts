@@ -5,10 +5,10 @@ import { CODE_FILE } from '../../../analysis/records/executed.ts'
 import { headOf, isBinaryExecutable, isRegular, isWithin } from '../../machine/files/read.ts'
 import { listFiles } from '../../machine/git.ts'
 import { unlessGone } from '../../machine/process-info.ts'
-import { foldersAbove, toolFoldersAmong } from '../../machine/tool-folders.ts'
-import { readManifest } from '../../subjects/building/checkout.ts'
+import { foldersAbove } from '../../machine/tool-folders.ts'
+import { workingFiles } from '../../subjects/building/checkout.ts'
 import { isOfVirtualEnvironment } from '../../subjects/building/project-build.ts'
-import { isShellFile } from '../../subjects/building/start-script.ts'
+import { scriptsNamedIn } from '../../subjects/building/start-script.ts'
 import type { Ids } from './commit-files.ts'
 
 const IGNORED = ['--others', '--ignored', '--exclude-standard']
@@ -55,9 +55,7 @@ async function objectsOf(lacking: readonly string[], repository: string): Promis
 
 /** The files that a build, or a shell script that it names, makes only if they are missing. The author's would be kept. */
 export function guardedFiles(build: string, repository: string, subfolder: string): string[] {
-  const folder = join(repository, subfolder)
-  const scripts = (build.match(/[\w./-]+/g) ?? []).filter((word) => isShellFile(join(folder, word)))
-  const text = [build, ...scripts.map((script) => readManifest(folder, script))].join('\n')
+  const text = [build, ...scriptsNamedIn(build, join(repository, subfolder))].join('\n')
   return [...text.matchAll(GUARD)]
     .map(([, negated, plain]) => join(subfolder, negated ?? plain ?? ''))
     .filter((path) => !path.startsWith('..') && isRegular(join(repository, path)))
@@ -92,14 +90,8 @@ export async function filesAddedSince(
 
 /** The files of the working tree, and of its submodules, that the commit does not have. */
 async function lackingFiles(repository: string, tree: string, ids: Ids): Promise<string[]> {
-  const [tracked, untracked] = await Promise.all([
-    listFiles(repository, ['--cached']),
-    listFiles(repository, ['--others', '--exclude-standard']),
-  ])
-  const ofTools = toolFoldersAmong(repository, untracked, tracked)
-  const own = untracked.filter((path) => !ofTools.some((folder) => path.startsWith(`${folder}/`)))
   const lacking: string[] = []
-  for (const path of [...tracked, ...own].map((one) => one.replace(/\/$/, ''))) {
+  for (const path of (await workingFiles(repository)).map((one) => one.replace(/\/$/, ''))) {
     const [theirs, ours] = [join(repository, path), join(tree, path)]
     if (!unlessGone(false, () => Boolean(lstatSync(ours)))) lacking.push(path)
     else if (!ids.get(path)?.startsWith('100') && [theirs, ours].every(isRepository)) {

@@ -15,9 +15,7 @@ import { differingPaths, isInert, TEST } from './commit-files.ts'
 import { COMPILED } from './executed-files.ts'
 import { haveSameAgent } from './same-agent.ts'
 import { type BuildRole, compilesAlike, isPlainBuild, runsDefaultTarget } from './same-source.ts'
-import type { Build } from './side.ts'
-
-type Builds = Readonly<Record<'base' | 'candidate', Build>>
+import type { Builds } from './side.ts'
 
 /** Compilers write these for the linker or for their own next run. No member loads them. */
 const INTERMEDIATE = /\.(?:[oad]|rlib|rmeta)$|(?:^|\/)(?:CMakeFiles|\.fingerprint|incremental)\//

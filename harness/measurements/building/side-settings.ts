@@ -2,7 +2,7 @@
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import type { Executed } from '../../../analysis/records/executed.ts'
 import type { RunOptions } from '../../run/run-options.ts'
-import type { Build } from './side.ts'
+import type { Build, Builds } from './side.ts'
 
 /** `common` has the settings that the command chose for our agent. */
 export function protocolOfBuild(
@@ -17,8 +17,8 @@ export function protocolOfBuild(
  * for their own interval, both keep those, because the change would otherwise not run.
  */
 export function settingsOfSide(
-  builds: Readonly<Record<'base' | 'candidate', Build>>,
-  side: 'base' | 'candidate',
+  builds: Builds,
+  side: keyof Builds,
   common: ProtocolConfig,
 ): Pick<RunOptions, 'program' | 'protocol'> {
   const { program, agent } = builds[side]

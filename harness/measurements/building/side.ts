@@ -100,6 +100,8 @@ export type Build = Partial<StartFacts> & {
   }
 }
 
+export type Builds = Readonly<Record<'base' | 'candidate', Build>>
+
 type OpenedBuild = Build & { readonly subject: Subject }
 
 export type SideOptions = ProjectOptions & {

@@ -5,7 +5,7 @@ import { isWithin } from '../../machine/files/read.ts'
 import { temporaryDirectory, userHome } from '../../machine/files/user-cache.ts'
 import { unlessGone } from '../../machine/process-info.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
-import { isShellFile } from '../../subjects/building/start-script.ts'
+import { scriptsNamedIn } from '../../subjects/building/start-script.ts'
 
 type Site = Readonly<Record<'repository' | 'subfolder' | 'start' | 'cache', string>>
 
@@ -29,10 +29,9 @@ export function viewObstacle(site: Site, build = ''): string | undefined {
   // A build that reads such a path works only in a view. One that also starts it has written it.
   if (outside !== undefined && build !== '' && (adapter || start).includes(outside))
     return `${outside} is outside it`
-  const scripts = words.filter((word) => isShellFile(resolve(folder, word)))
   const texts = [
     ...[build, start, adapter, process.env['RUSTC_WRAPPER'], process.env['CC']],
-    ...scripts.map((script) => readManifest(folder, script)),
+    ...scriptsNamedIn(words.join(' '), folder),
     ...(words.some((word) => basename(word) === 'make') ? [recipesOf(folder, words)] : []),
     ...(words.includes('cargo') ? cargoWrappers(folder) : []),
   ]
@@ -47,11 +46,10 @@ export function namesRepository(
 ): boolean {
   const folder = join(repository, subfolder)
   const words: string[] = build.match(/[\w./-]+/g) ?? []
-  const files = words.flatMap((word) => {
-    if (basename(word) === 'make') return 'Makefile'
-    return isShellFile(resolve(folder, word)) ? word : []
-  })
-  return [build, ...files.map((file) => readManifest(folder, file))].some((text) =>
+  const makefile = words.some((word) => basename(word) === 'make')
+    ? readManifest(folder, 'Makefile')
+    : ''
+  return [build, makefile, ...scriptsNamedIn(build, folder)].some((text) =>
     text.includes(repository),
   )
 }

@@ -5,7 +5,8 @@ import { decodeText } from '../../../analysis/records/text-decoding.ts'
 import { readCommit } from '../../machine/commit.ts'
 import { copyFiles } from '../../machine/files/cached-folder.ts'
 import { isRegular } from '../../machine/files/read.ts'
-import { askGit } from '../../machine/git.ts'
+import { askGit, listFiles } from '../../machine/git.ts'
+import { toolFoldersAmong } from '../../machine/tool-folders.ts'
 
 /** The random part of the temporary path at which a library's commit is built. */
 export const COMMIT_CHECKOUT: RegExp = /swimbench-\w{6}\/tree/g
@@ -20,6 +21,17 @@ const NOT_SOURCE = [
 export async function checkoutFiles(folder: string): Promise<string[]> {
   const { glob } = await import('tinyglobby')
   return (await glob('**', { cwd: folder, dot: true, ignore: NOT_SOURCE })).sort()
+}
+
+/** The tracked and the new files of a working tree, without those that git ignores and the folders of tools. */
+export async function workingFiles(repository: string): Promise<string[]> {
+  const [tracked, untracked] = await Promise.all([
+    listFiles(repository, ['--cached']),
+    listFiles(repository, ['--others', '--exclude-standard']),
+  ])
+  const ofTools = toolFoldersAmong(repository, untracked, tracked)
+  const own = untracked.filter((path) => !ofTools.some((folder) => path.startsWith(`${folder}/`)))
+  return [...tracked, ...own]
 }
 
 /** For build tools that write next to the source. */

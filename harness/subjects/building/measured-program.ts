@@ -8,13 +8,12 @@ import { maskCommand } from '../../machine/credentials.ts'
 import { ElfFile } from '../../machine/elf-file.ts'
 import { checkoutAround, isCompiledFile, isRegular } from '../../machine/files/read.ts'
 import { keepNote, readNote } from '../../machine/folder-notes.ts'
-import { listFiles } from '../../machine/git.ts'
 import { readGoBuildInfo } from '../../machine/go-build-info.ts'
 import { sudoUser } from '../../machine/sudo/sudo-user.ts'
-import { toolFoldersAmong } from '../../machine/tool-folders.ts'
 import { variablesOf } from '../../machine/variables.ts'
 import { digestOf, hashFiles } from '../fingerprint.ts'
 import { isFolder } from '../project-folder.ts'
+import { workingFiles } from './checkout.ts'
 import { filesOfCommand } from './project-build.ts'
 import { essenceOf } from './same-code.ts'
 
@@ -129,14 +128,7 @@ function digestOfVariable(name: string, salt: string): string {
 }
 
 async function sourceFiles(repository: string): Promise<string[]> {
-  const [tracked, untracked] = await Promise.all([
-    listFiles(repository, ['--cached']),
-    listFiles(repository, ['--others', '--exclude-standard']),
-  ])
-  const ofTools = toolFoldersAmong(repository, untracked, tracked)
-  return [...tracked, ...untracked].filter(
-    (name) => !ofTools.some((one) => name.startsWith(`${one}/`)) && isSource(repository, name),
-  )
+  return (await workingFiles(repository)).filter((name) => isSource(repository, name))
 }
 
 function isSource(tree: string, name: string): boolean {

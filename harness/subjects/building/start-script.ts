@@ -1,5 +1,5 @@
 /** Reads the commands that a shell script runs, far enough to see which program it starts. The script itself is not run. */
-import { basename, dirname, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import { commandWords } from '../../machine/command-words.ts'
 import { checkoutAround } from '../../machine/files/read.ts'
 import { interpreterOf } from '../shebang.ts'
@@ -29,6 +29,12 @@ export function isShellFile(path: string): boolean {
   return interpreter === undefined
     ? /\.(?:ba|z|k)?sh$/.test(path)
     : SHELL.test(basename(interpreter))
+}
+
+/** The texts of the shell scripts that a command names by their paths from `folder`. */
+export function scriptsNamedIn(command: string, folder: string): string[] {
+  const paths = (command.match(/[\w./-]+/g) ?? []).map((word) => join(folder, word))
+  return paths.filter(isShellFile).map((path) => readManifest('/', path))
 }
 
 /** In their order. Variables that the script sets are filled in, and any other stays as it is written. */
