@@ -16,7 +16,7 @@ import { refuse } from '../../machine/option.ts'
 import { foldersAbove } from '../../machine/tool-folders.ts'
 import { NoViewError } from '../../machine/views/open-view.ts'
 import { viewAround } from '../../machine/views/view.ts'
-import { asksForChecks, buildScript } from '../../subjects/checked-build.ts'
+import { buildScript } from '../../subjects/checked-build.ts'
 import { digestOf, type Fingerprint } from '../../subjects/fingerprint.ts'
 import { implementationNamed, isBuiltInName } from '../../subjects/registry.ts'
 import { cacheFolder, foldersOfBuild, listBuilds } from './build-cache.ts'
@@ -47,6 +47,7 @@ export type Project = {
   readonly currentBuild: string | undefined
   /** `currentBuild` is not the author's word, but follows from `start`. */
   readonly isDerived?: boolean
+  /** The build asks whether to turn its checks on, and the command wants them. */
   readonly wantsChecks: boolean
 }
 
@@ -125,11 +126,7 @@ export function forgetBuild(
 }
 
 function keyOf(project: Project, checkout?: string): string {
-  return digestOf([{ ...project, wantsChecks: isChecked(project) }, checkout])
-}
-
-function isChecked({ wantsChecks, build, currentBuild }: Project): boolean {
-  return wantsChecks && asksForChecks(build ?? currentBuild)
+  return digestOf([project, checkout])
 }
 
 async function buildAnew(
@@ -304,7 +301,7 @@ async function runBuild(
   await steps.run(
     step,
     'sh',
-    ['-c', buildScript(adapted, isChecked(site))],
+    ['-c', buildScript(adapted, site.wantsChecks)],
     join(tree, site.subfolder),
   )
   const reads = await listReads()

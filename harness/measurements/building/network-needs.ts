@@ -68,18 +68,14 @@ export async function announceNetwork(
   noteFallback(choice, request.observer)
 }
 
+/** Anticipates the subjects that `buildSide` will find. It refuses an unknown project itself. */
 export async function hasOurAgent(
   revisions: readonly Revision[],
-  source: Source,
+  { repositoryFolder = process.cwd(), project }: Source,
 ): Promise<boolean> {
-  const areOurs = await Promise.all(revisions.map((revision) => isOurAgent(revision, source)))
-  return areOurs.includes(true)
-}
-
-/** Anticipates the subject that `buildSide` will find. It refuses an unknown project itself. */
-async function isOurAgent({ name, commit }: Revision, source: Source): Promise<boolean> {
-  const { repositoryFolder = process.cwd(), project } = source
-  if (commit === null) return name === swimbench.name
+  const installed = revisions.filter(({ commit }) => commit === null)
+  if (installed.some(({ name }) => name === swimbench.name)) return true
+  if (installed.length === revisions.length) return false
   if (project !== undefined) return project.start === swimbench.name
   if (nearestFolder(repositoryFolder, hasAdapter) !== undefined) return false
   return implementationIn(await repositoryAt(repositoryFolder))?.at === undefined

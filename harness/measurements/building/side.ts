@@ -17,6 +17,7 @@ import { onDisk, viewAround } from '../../machine/views/view.ts'
 import type { MeasuredProgram, RunOptions } from '../../run/run-options.ts'
 import { placeOfCommand } from '../../subjects/building/build-of-run.ts'
 import { ignoredProgram, isOfVirtualEnvironment } from '../../subjects/building/project-build.ts'
+import { asksForChecks } from '../../subjects/checked-build.ts'
 import { digestOf, type Fingerprint, hashFiles } from '../../subjects/fingerprint.ts'
 import type { Setting } from '../../subjects/implementation.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
@@ -40,7 +41,7 @@ import {
   mayBeOurAgent,
   refuseUnknownProject,
 } from './build-agent.ts'
-import { type BuildOptions, buildFailure, UnmeasurableError } from './build-checkout.ts'
+import { buildFailure, UnmeasurableError } from './build-checkout.ts'
 import {
   type BuiltProject,
   buildProject,
@@ -176,14 +177,15 @@ export async function projectAt(
   const isBare = home === undefined && commands?.build === undefined
   const { place, build: derived } = await placeOfCommand(start, home ?? folder)
   const isDerived = isBare && current.buildCommand === undefined && derived !== undefined
+  const currentBuild = isDerived ? derived : current.buildCommand
   return {
     repository,
     subfolder: await placeInTree(place),
     start,
     build: commands?.build,
-    currentBuild: isDerived ? derived : current.buildCommand,
+    currentBuild,
     isDerived,
-    wantsChecks: settings.checked === true,
+    wantsChecks: settings.checked === true && asksForChecks(commands?.build ?? currentBuild),
   }
 }
 
@@ -213,8 +215,8 @@ async function commitSide(request: SideRequest, folder: string): Promise<Build> 
   for (const part of await checkOut(repository, revision.checkout, tree))
     building.observer.note(describeMissing(part, describeRevision(revision)))
   const files = await readCommitFiles({ repository, checkout: revision.checkout, tree })
-  const side = await inspect(request, await open(request, library.at(tree)))
-  return await withLibraryFacts({ ...side, files, source: { repository } }, building)
+  const side = await open(request, library.at(tree))
+  return await inspect(request, { ...side, files, source: { repository } })
 }
 
 async function projectSide(
@@ -274,17 +276,14 @@ async function projectSide(
   const buildCommand = project.build ?? side.subject.implementation.buildCommand ?? build
   const source = { repository, tree, hasStarted: isObserved, buildCommand }
   const fingerprint = { ...inspected.fingerprint, ...supplied }
-  return await withLibraryFacts(
-    {
-      ...inspected,
-      startFailure,
-      fingerprint,
-      executed: { ...executed, content },
-      ignored: lacking,
-      source,
-    },
-    building,
-  )
+  return {
+    ...inspected,
+    startFailure,
+    fingerprint,
+    executed: { ...executed, content },
+    ignored: lacking,
+    source,
+  }
 }
 
 /** If a supplied script is the whole program, the working tree would be measured under the commit's name. */
@@ -350,13 +349,10 @@ async function inspect(
     Object.entries(side.fingerprint).filter(([name]) => !installed.includes(name)),
   )
   const program = { ...inspected.program, commit: revision.commit }
-  return { ...side, ...inspected, program, fingerprint }
-}
-
-async function withLibraryFacts(side: OpenedBuild, { signal }: BuildOptions): Promise<Build> {
-  const { subject, files, executed } = side
-  if (files === undefined || executed === undefined) return side
-  return { ...side, executed: { ...executed, ...(await libraryFacts(subject, files, signal)) } }
+  const files = inspected.files ?? side.files
+  const facts = files && (await libraryFacts(side.subject, files, signal))
+  const executed = { ...inspected.executed, ...facts }
+  return { ...side, ...inspected, program, fingerprint, executed }
 }
 
 /** What a commit of a built-in library may change without effect on a measurement. Empty for any other subject. */
