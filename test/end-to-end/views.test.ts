@@ -84,6 +84,20 @@ describe('a view', { skip }, () => {
     assert.deepEqual(await inEach(await pair(), './member'), ['old', 'new'])
   })
 
+  test('makes a file anew that its build would keep, also if another edit changes the program', async (t) => {
+    const script = 'test -e word.h || cp word word.h\ncc -include word.h -o member member.c'
+    const { root, pair } = await workshop(t, 'sh build.sh', START)
+    const files = (word: string) => ({
+      word: `#define WORD "${word}"`,
+      'member.c': member(`${word} " WORD "`),
+    })
+    commit(root, { ...files('old'), 'build.sh': script, '.gitignore': 'member\nword.h' })
+    sh(root, 'sh build.sh')
+    write(root, files('new'))
+    const trees = await pair('HEAD', { open: undefined })
+    assert.deepEqual(await inEach(trees, './member'), ['old old', 'new new'])
+  })
+
   test("lacks the author's archive if that holds a source which the commit lacks", async (t) => {
     const build = 'cc -c *.c && ar rc lib.a *.o'
     const { root, pair } = await workshop(t, build)
