@@ -61,10 +61,13 @@ export function nextStep(record: RunRecord): Block | undefined {
   if (record.traffic?.packetsPerMemberPerSecond === 0) return undefined
   const isUntimed = rtt === null && rttWithheld !== undefined && faults.length === 0
   // Where the machine is the cause, the warning has its remedy.
-  if (isUntimed && measuredUnder.loopback !== 'uncaptured' && memberWork === undefined)
+  const hasNoRtt = isUntimed && measuredUnder.loopback !== 'uncaptured'
+  const isTyped = record.implementation?.command !== undefined
+  if (hasNoRtt && !isTyped && memberWork === undefined)
     return textOf('to see the CPU use by function, use flamegraph in place of run')
-  const needsNoDelay = record.implementation?.command && leadingDelayedAck(record)
-  if (!needsNoDelay && (memberWork ?? typical?.traced)?.sources === undefined) return undefined
+  const needsNoDelay = isTyped && leadingDelayedAck(record)
+  const isTraced = (memberWork ?? typical?.traced)?.sources !== undefined
+  if (!needsNoDelay && !isTraced && !hasNoRtt) return undefined
   const hasLead =
     needsNoDelay || leadsToEdit(typical, memberWork).some(({ isForeign }) => !isForeign)
   const step = hasLead ? 'Next, edit the code and run' : 'To check an edit, run'

@@ -49,6 +49,8 @@ export function causeOf(
   return checkedForQuota(cause, probe, delayNs, observations)
 }
 
+const UNBROKEN_SHARE = 0.75
+
 /** What is known about a probe whose round trip was divided. */
 type Division = {
   readonly trip: DividedTrip
@@ -65,8 +67,11 @@ export function causeOfDivided(
   { trip, usual, otherwise, mayBeStopped }: Division,
   observations: Observations,
 ): SlowCause | undefined {
-  if (otherwise?.kind === 'pause' || otherwise?.kind === 'gc') return otherwise
   const excessNs = lengthOf(trip) - (observations.usualRttNs ?? usual.rtt)
+  // Timers wake all threads too, but a stopped process does not run in between.
+  const isUnbroken = trip.steps.some((step) => lengthOf(step) >= UNBROKEN_SHARE * excessNs)
+  if (otherwise?.kind === 'pause' && (mayBeStopped || isUnbroken)) return otherwise
+  if (otherwise?.kind === 'gc') return otherwise
   const isOutlier = excessNs >= Math.min(OUTLIER_NS_MIN, delayWorthExplainingNs(usual.rtt))
   // If all are about as slow, the typical round trip says where the time went.
   if (!isOutlier) return otherwise?.kind === 'unknown' ? undefined : otherwise

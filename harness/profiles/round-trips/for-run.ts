@@ -90,6 +90,11 @@ export async function traceRun(
     return { sites: { roundTrips: 0, sites: [], unnamed } }
   })
   const { sites } = traced
+  // Without a typical round trip, the record has no place for this.
+  if (options.typical === undefined && sites?.unnamed) {
+    const { reason, advice } = sites.unnamed
+    options.note?.(`Functions are not named, because ${reason}. ${advice ?? ''}`.trim())
+  }
   const hasExit = members.some(({ pid }) => readProcess(pid)?.isZombie ?? true)
   return sites?.roundTrips === 0 && hasExit ? { sites: { ...sites, unnamed: EXITED } } : traced
 }

@@ -18,7 +18,7 @@ import { checkoutAround, isWithin } from '../../machine/files/read.ts'
 import { readText, unlessGone } from '../../machine/process-info.ts'
 import { filesIn } from './find-definitions.ts'
 
-/** Says whether a frame lies in the repository. Undefined for a frame of another language. */
+/** Says whether a frame lies in the repository. Undefined for a frame of another language, or if the repository has no code in that language. */
 type Test = (frame: Frame) => boolean | undefined
 
 /** Folders in which tools put other people's code. */
@@ -38,18 +38,19 @@ export function repositoryOwners(pids: readonly number[]): (profile: Profile) =>
       join(root, one),
     ),
   )
-  const tests: Test[] = [
-    ({ file }) => (file.endsWith('.py') && isAbsolute(file) ? isInside(file) : undefined),
+  const ofScript: Test = ({ file }) =>
+    file.endsWith('.py') && isAbsolute(file) ? isInside(file) : undefined
+  const ofSources = [
     classTest(files.filter((path) => JVM_SOURCE.test(path))),
     moduleTest(files.filter((path) => basename(path) === 'go.mod')),
   ]
   return (profile) => {
-    // A program may also be measured from another folder than its own.
-    const fitting = tests.filter((test) => profile.frames.some(test))
+    // A script may also be measured from another folder than its own.
+    const tests = profile.frames.some(ofScript) ? [ofScript, ...ofSources] : ofSources
     const originOf = (frame: Frame): Origin | undefined => {
       if (frame.layer === 'stdlib') return undefined
       if (ownObjects.has(frame.file)) return cxxOrigin(namespacesOf(frame.name)?.[0] ?? '')
-      const [isOwn] = fitting.flatMap((test) => test(frame) ?? [])
+      const [isOwn] = tests.flatMap((test) => test(frame) ?? [])
       if (isOwn === undefined) return undefined
       return isOwn ? 'own' : 'library'
     }
@@ -72,7 +73,9 @@ function classTest(sources: readonly string[]): Test {
     sources.map((path) => /^\s*package\s+([\w.]+)/m.exec(readText(path))?.[1] ?? ''),
   )
   return ({ name, file }) =>
-    file === JVM_FILE ? packages.has(name.split('.').slice(0, -2).join('.')) : undefined
+    file === JVM_FILE && sources.length > 0
+      ? packages.has(name.split('.').slice(0, -2).join('.'))
+      : undefined
 }
 
 /** Only the packages of other repositories are in doubt. Their paths begin with a host. */
@@ -82,7 +85,8 @@ function moduleTest(manifests: readonly string[]): Test {
   )
   return ({ name, file, layer }) => {
     const path = file === JVM_FILE || layer === 'own' ? undefined : goPackage(name)
-    if (path === undefined || !/^[\w-]+\.[\w.-]+\//.test(path)) return undefined
+    if (path === undefined || modules.length === 0 || !/^[\w-]+\.[\w.-]+\//.test(path))
+      return undefined
     return modules.some((module) => `${path}/`.startsWith(`${module}/`))
   }
 }

@@ -1,5 +1,5 @@
 /** Reads the commands that a shell script runs, far enough to see which program it starts. The script itself is not run. */
-import { basename, dirname, join, resolve } from 'node:path'
+import { basename, dirname, resolve } from 'node:path'
 import { commandWords } from '../../machine/command-words.ts'
 import { checkoutAround } from '../../machine/files/read.ts'
 import { interpreterOf } from '../shebang.ts'
@@ -31,9 +31,9 @@ export function isShellFile(path: string): boolean {
     : SHELL.test(basename(interpreter))
 }
 
-/** The texts of the shell scripts that a command names by their paths from `folder`. */
+/** The texts of the shell scripts that a command names. Relative paths start in `folder`. */
 export function scriptsNamedIn(command: string, folder: string): string[] {
-  const paths = (command.match(/[\w./-]+/g) ?? []).map((word) => join(folder, word))
+  const paths = (command.match(/[\w./-]+/g) ?? []).map((word) => resolve(folder, word))
   return paths.filter(isShellFile).map((path) => readManifest('/', path))
 }
 

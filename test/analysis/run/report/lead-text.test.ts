@@ -109,6 +109,11 @@ test('a run without an RTT leads to flamegraph, unless the machine was the cause
   assert.equal(stepOf('uncaptured'), undefined)
 })
 
+test('a typed command without an RTT is led to compare, even if no profiler could attach', () => {
+  const run = { rtt: null, rttWithheld: 'no pairs', faults: [], measuredUnder: {} }
+  assert.match(nextStep({ ...run, implementation: { command: './mine' } }).text, /compare$/)
+})
+
 const wholeOf = (work) => ({ ...typicalOf({}).traced.work, sources: {}, ...work })
 
 test('the whole CPU use gives the lead only if the round trips cannot', () => {

@@ -67,6 +67,11 @@ test('a member that was or may have been stopped is not called blocked', () => {
   assert.equal(causeOf(SLEEP, 0, { mayBeStopped: true }).kind, 'unknown')
 })
 
+test('a member that ran in the middle of a delay was not stopped', () => {
+  const twoSleeps = SLEEP.replace('1 running 1060', '1 running 540, 1 asleep 560, 1 running 1060')
+  assert.equal(causeOf(twoSleeps, 0, { otherwise: { kind: 'pause' } }).kind, 'blocked')
+})
+
 test('running time that the kernel did not count as CPU time was stolen', () => {
   assert.equal(causeOf(WORK, 0, { usedNs: 100_000 }).kind, 'cpu-wait')
   assert.equal(causeOf(WORK, 0, { usedNs: 1_050_000 }).kind, 'busy')

@@ -58,6 +58,8 @@ test("code is the author's if it lies in the repository", async () => {
     layersOf(owners, cases),
     cases.map(([, , layer]) => layer),
   )
+  // The author's own packages need not have been sampled.
+  assert.deepEqual(layersOf(owners, [cases.at(-2)]), ['library'])
   // A program that is measured from another folder keeps its own code.
   assert.deepEqual(layersOf(owners, [['handle', '/other/checkout/member.py']]), ['own'])
 })
