@@ -1,7 +1,7 @@
 /** The profiler inside Python, against the program's own CPU clock. */
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { launchedFor, variablesFor } from '../../harness/cluster/processes/tool-launch.ts'
@@ -56,4 +56,21 @@ test("children and the program's own sitecustomize are as without the hook", asy
   )
   assert.deepEqual(linesOf('python3', script), expected(`None ${process.env.PYTHONPATH ?? 'None'}`))
   assert.equal(readdirSync(hook).filter((name) => name.endsWith('.samples')).length, 2)
+})
+
+test('a process ends before it changes a file outside the view, but may use temporary ones', async () => {
+  await using folder = await temporaryFolder()
+  const [hook, view, log] = ['hook', 'view', 'old.log'].map((name) => join(folder.path, name))
+  for (const path of [hook, view]) mkdirSync(path)
+  writeFileSync(log, 'timed')
+  writeFileSync(join(hook, 'view'), view)
+  const env = { ...process.env, ...variablesFor(await pythonLaunch(hook)), TMPDIR: folder.path }
+  const harmless =
+    'import tempfile; tempfile.NamedTemporaryFile(); open("own", "w"); print(1, flush=True)'
+  for (const change of ['open("../old.log", "w")', 'import os; os.replace("own", "../old.log")']) {
+    const script = `${harmless}; ${change}; print(2)`
+    const { stdout } = spawnSync('python3', ['-c', script], { cwd: view, env, encoding: 'utf8' })
+    const read = (path) => readFileSync(path, 'utf8')
+    assert.deepEqual([stdout, read(log), read(join(hook, 'refused'))], ['1\n', 'timed', log])
+  }
 })

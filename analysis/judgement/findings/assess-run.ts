@@ -23,7 +23,7 @@ import {
   readsOnlyDeaths,
   reportedStates,
 } from '../../metrics/detection/reported-states.ts'
-import { adviceOnFewMessages } from '../../metrics/inference/cycles-by-time.ts'
+import { adviceOnFewMessages, seemsOneWay } from '../../metrics/inference/cycles-by-time.ts'
 import { implausibleRtt } from '../../metrics/latency/claimed-rtt.ts'
 import { timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import { hasNotConverged } from '../../metrics/record-warnings.ts'
@@ -239,7 +239,9 @@ const RUN_RULES: Rules<RunRecord> = {
       message: `swimbench could not measure RTT: ${record.rttWithheld}`,
       advice:
         adviceOnFewMessages(record.rttWithheld) ??
-        'Give the adapter patterns.rtt or a decoder, or let the members print `probes` events.',
+        (seemsOneWay(record.rttWithheld)
+          ? 'To judge heartbeats by their CPU use alone, give compare --primary cpu.perAgent.'
+          : 'Give the adapter patterns.rtt or a decoder, or let the members print `probes` events.'),
     }),
   'suspicions-unreported': (record) =>
     mayHideSuspicions(record) && 'suspicions are unknown, because the members never reported one',

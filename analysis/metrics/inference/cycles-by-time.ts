@@ -41,7 +41,12 @@ export function adviceOnFewMessages(withheld: string | undefined): string | unde
 export const NO_REPLIES =
   'no prompt replies were found: members only gossip or send heartbeats, or are overloaded'
 const IN_PHASE = "replies cannot be told apart from messages on the members' own timers"
-export const AMBIGUOUS = 'requests cannot be told apart from one-way gossip or heartbeats'
+const AMBIGUOUS = 'requests cannot be told apart from one-way gossip or heartbeats'
+
+/** Heartbeats have no round trip that an adapter could time. */
+export function seemsOneWay(withheld: string): boolean {
+  return withheld === NO_REPLIES || withheld === AMBIGUOUS
+}
 
 /** A message counts as a request if its `requestScore` is at least this share of the p95 score of answered messages. */
 const REQUEST_LIKENESS = 0.6

@@ -3,6 +3,7 @@
  *
  *     node  NUMBER  PARENT  NAME  FILE                       a stack, as its innermost function and the stack of its caller
  *     time  NODE  THREAD  FROM_NS  TO_NS  STEPS  WAITED_NS   a stretch in one stack, with its CPU time and its time without a CPU
+ *     seen  NODE  THREAD  AT_NS                              the stack of a thread, as another one saw it
  *
  * A step is a sample of CPU time. The times are on CLOCK_MONOTONIC.
  */
@@ -21,6 +22,8 @@ export type Stretch = {
   readonly waitedS: number
   /** Outermost frame first. */
   readonly stack: readonly FrameInput[]
+  /** It is all that a thread did while the hook did not time it, so its waits have no place. */
+  readonly isUntimed?: true
 }
 
 type Part = { readonly thread: number; readonly stretch: Stretch; readonly share: number }
@@ -47,18 +50,14 @@ const LOOP = {
 }
 const SLEEP = systemCall('futex')
 
-/** The work of a thread that no Python code started, such as one of gRPC's. */
-export const NATIVE_THREADS: FrameInput = {
-  name: 'native threads',
-  file: '',
-  line: 0,
-  layer: 'library',
-}
-
-/** Lines that are cut short are left out. */
-export function readStretches(text: string): Stretch[] {
-  const stacks = new Map<string, readonly FrameInput[]>([['0', []]])
-  return text.split('\n').flatMap((line) => {
+/** `seen` has the last stack of each thread that another one saw. Lines that are cut short are left out. */
+export function readSamples(text: string): {
+  stretches: Stretch[]
+  seen: Map<number, Stretch['stack']>
+} {
+  const stacks = new Map<string, Stretch['stack']>([['0', []]])
+  const seen = new Map<number, Stretch['stack']>()
+  const stretches = text.split('\n').flatMap((line) => {
     const [kind, node = '', ...fields] = line.split('\t')
     if (kind === 'node') {
       const [parent = '', name = '', file = ''] = fields
@@ -66,10 +65,12 @@ export function readStretches(text: string): Stretch[] {
     }
     const [tid = 0, fromNs = 0, toNs = 0, steps = 0, waitedNs = Number.NaN] = fields.map(Number)
     const stack = stacks.get(node)
+    if (kind === 'seen' && stack !== undefined) seen.set(tid, stack)
     if (kind !== 'time' || stack === undefined || !(toNs > fromNs && waitedNs >= 0)) return []
     const times = { fromS: fromNs / 1e9, toS: toNs / 1e9, waitedS: waitedNs / 1e9 }
     return { tid, stack, cpuS: steps * STEP_S, ...times }
   })
+  return { stretches, seen }
 }
 
 function stackWith(callers: readonly FrameInput[], name: string, file: string): FrameInput[] {
@@ -102,7 +103,7 @@ export function profilesOf(
   // A period may hold only a part of a sample. The parts of each stack add up until they make a whole one.
   const owedSteps = new Map<Stretch['stack'], number>()
   for (const { thread: tid, stretch, share } of parts) {
-    const { stack, cpuS, waitedS } = stretch
+    const { stack, cpuS, waitedS, isUntimed } = stretch
     const add = (to: ProfileBuilder, frames: Stretch['stack'], count: number, eachS: number) => {
       if (count === 0) return
       const thread = to.thread('', tid)
@@ -112,19 +113,15 @@ export function profilesOf(
     const steps = Math.floor(owed)
     owedSteps.set(stack, owed - steps)
     // `with lock:` and compiled extensions block without a call that the hook could see.
-    const isUnseenWait = waitedS > cpuS && stack.at(-1)?.file !== KERNEL_FILE && !isNative(stretch)
+    const isUnseenWait = waitedS > cpuS && stack.at(-1)?.file !== KERNEL_FILE && !isUntimed
     const wakingSteps = isUnseenWait ? Math.min(WAKING_STEPS, steps) : 0
     add(work, stack, steps - wakingSteps, STEP_S)
     add(work, [...stack, SLEEP], wakingSteps, STEP_S)
-    add(waits, stack, Number(waitedS > 0 && !isNative(stretch)), share * waitedS)
+    add(waits, stack, Number(waitedS > 0 && !isUntimed), share * waitedS)
   }
   return [work, waits].map((builder) =>
     builder.build({ title: '', unit: 'seconds', counts: 'samples', durationS: undefined }),
   )
-}
-
-function isNative({ stack }: Stretch): boolean {
-  return stack[0] === NATIVE_THREADS
 }
 
 function partsIn(stretches: readonly Stretch[], periods: readonly ThreadsPeriod[]): Part[] {

@@ -66,8 +66,9 @@ export function nextStep(record: RunRecord): Block | undefined {
   if (hasNoRtt && !isTyped && memberWork === undefined)
     return textOf('to see the CPU use by function, use flamegraph in place of run')
   const needsNoDelay = isTyped && leadingDelayedAck(record)
-  const isTraced = (memberWork ?? typical?.traced)?.sources !== undefined
-  if (!needsNoDelay && !isTraced && !hasNoRtt) return undefined
+  const traced = memberWork ?? typical?.traced
+  const isForUser = traced?.sources !== undefined || (isTyped && traced !== undefined)
+  if (!needsNoDelay && !isForUser && !hasNoRtt) return undefined
   const hasLead =
     needsNoDelay || leadsToEdit(typical, memberWork).some(({ isForeign }) => !isForeign)
   const step = hasLead ? 'Next, edit the code and run' : 'To check an edit, run'

@@ -10,11 +10,7 @@ import {
   plural,
 } from '../../formatting/format.ts'
 import { findingOf } from '../../judgement/findings/assess-run.ts'
-import {
-  AMBIGUOUS,
-  adviceOnFewMessages,
-  NO_REPLIES,
-} from '../../metrics/inference/cycles-by-time.ts'
+import { adviceOnFewMessages, seemsOneWay } from '../../metrics/inference/cycles-by-time.ts'
 import { kindName } from '../../metrics/inference/match-kinds.ts'
 import { acksEarly, EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
 import {
@@ -80,9 +76,7 @@ function unknownRtt({ rttWithheld, measuredUnder, traffic }: RunRecord): Headlin
   if (measuredUnder.loopback === 'uncaptured') return [numberOf('RTT', 'unknown', rttWithheld)]
   if (traffic?.packetsPerMemberPerSecond === 0)
     return [numberOf('RTT', 'unknown', 'no packet was sent')]
-  // Heartbeats have no round trip that an adapter could time.
-  if ([NO_REPLIES, AMBIGUOUS].includes(rttWithheld))
-    return [numberOf('RTT', 'unknown', rttWithheld)]
+  if (seemsOneWay(rttWithheld)) return [numberOf('RTT', 'unknown', rttWithheld)]
   const remedy = adviceOnFewMessages(rttWithheld) ?? REMEDY
   return [
     numberOf('RTT', 'unknown', rttWithheld),

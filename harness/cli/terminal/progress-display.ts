@@ -114,7 +114,8 @@ function elapsedText(progress: RunProgress): string {
 
 function memberCountText(progress: RunProgress): string {
   const { phase, agents, agentsRunning, membersAlive } = progress
-  if (phase === 'bare-rtt') return ''
+  // Python is traced in a cluster of its own.
+  if (phase === 'bare-rtt' || (phase === 'tracing' && agentsRunning === 0)) return ''
   if (phase === 'starting') return `${agentsRunning}/${agents} started`
   const total = Math.max(agents, agentsRunning)
   return progress.omitsJoins

@@ -193,7 +193,8 @@ export async function chooseProfilers(
   const groupProfilers = [...Map.groupBy(members, ({ pid }) => runtimeOf(pid))].map(
     async ([runtime, group]): Promise<[readonly TrialMember[], Sampler]> => {
       if (runtime === 'jvm') return [group, await chooseProfiler(group[0]?.pid ?? 0, perf, note)]
-      return [group, group.some(({ pid }) => samplesFileOf(pid)) ? inProcess : perf]
+      const hasHook = runtime === 'python' && group.some((one) => one.pids().some(samplesFileOf))
+      return [group, hasHook ? inProcess : perf]
     },
   )
   return new Map(await Promise.all(groupProfilers))

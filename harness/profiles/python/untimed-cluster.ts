@@ -3,24 +3,27 @@
  * them. It runs in a view, so the author's folder keeps only what the timed members wrote.
  */
 import { join, relative, resolve } from 'node:path'
+import type { Undivided } from '../../../analysis/records/round-trip-steps.ts'
 import { memberPid } from '../../cluster/processes/member-pid.ts'
 import { startTrialCluster, type TrialSpec } from '../../cluster/trial-cluster.ts'
 import { UserError } from '../../machine/errors.ts'
 import { checkoutAround, isWithin } from '../../machine/files/read.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
-import { makeFolder } from '../../machine/files/write.ts'
-import { filesWrittenBy } from '../../machine/process-info.ts'
+import { makeFolder, writeNew } from '../../machine/files/write.ts'
+import { filesWrittenBy, readText } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 import { NoViewError, openView } from '../../machine/views/open-view.ts'
 import { waitFor } from '../../machine/wait.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { EVENT_WAIT_MS } from '../../subjects/observed-command.ts'
 import type { TracedCluster } from '../round-trips/tracer.ts'
-import { pythonLaunch } from './in-process.ts'
+import { pythonLaunch, samplesFileOf } from './in-process.ts'
 
 export interface UntimedPython extends AsyncDisposable {
   /** Call it when the timed members have stopped. Disposing of this object stops the new ones. */
   start(): Promise<TracedCluster>
+  /** Set if a member was ended before it could change a file outside the view. */
+  whyEnded(): Undivided | undefined
 }
 
 /** Joining, and the imports of the first messages, are no steady work. */
@@ -43,11 +46,17 @@ export async function prepareUntimedPython(
   if (outside !== undefined) throw new NoViewError(`they write ${outside}, outside this folder`)
   const [layer, hook] = [join(scratch, 'layer'), join(scratch, 'hook')]
   await Promise.all([layer, hook].map(makeFolder))
+  await writeNew(join(hook, 'view'), folder)
   resources.use(await openView(folder, layer, []))
   const owned = resources.move()
   const program = movedToLayer(spec.program, folder, layer)
   return {
     start: () => start({ ...spec, program }, hook, owned),
+    whyEnded() {
+      const path = readText(join(hook, 'refused'))
+      const reason = `a second cluster would have changed ${path}, outside this folder`
+      return path === '' ? undefined : { reason, advice: 'Let the members write inside it.' }
+    },
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   }
 }
@@ -85,11 +94,13 @@ async function start(
   // The first report marks the end of the warm-up for inferred cycles.
   await probes.flush()
   const members = cluster.slots.map(async (slot) => {
-    const pid = (await memberPid(slot)) ?? slot.process.pid
+    // A forked helper holds the member's socket too.
+    const tree = pidsOfTree(slot.process.pid)
+    const pid = tree.find(samplesFileOf) ?? (await memberPid(slot)) ?? slot.process.pid
     return {
       address: slot.address,
       pid,
-      pids: [...new Set([pid, ...pidsOfTree(slot.process.pid)])],
+      pids: [...new Set([pid, ...tree])],
     }
   })
   return {

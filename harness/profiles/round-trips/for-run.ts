@@ -6,6 +6,7 @@ import type {
   RunTrace,
   TypicalRoundTrip,
   TypicalWork,
+  Undivided,
   WorkCost,
 } from '../../../analysis/records/round-trip-steps.ts'
 import { largeStates } from '../../../analysis/round-trips/typical.ts'
@@ -17,7 +18,7 @@ import { isWithin } from '../../machine/files/read.ts'
 import { readCommandLine, readProcess } from '../../machine/process-info.ts'
 import { type Runtime, runtimeOf } from '../process-runtime.ts'
 import { samplesFileOf } from '../python/in-process.ts'
-import { prepareUntimedPython } from '../python/untimed-cluster.ts'
+import { prepareUntimedPython, type UntimedPython } from '../python/untimed-cluster.ts'
 import { findDefinitions } from '../symbols/find-definitions.ts'
 import { withSubjectAsOwn } from '../symbols/own-code.ts'
 import { obstacleOf } from './profilers.ts'
@@ -40,10 +41,16 @@ const MEMBERS_MAX = 4
 const DURATION_MS = { min: 3000, max: 10_000, maxOfJvm: 15_000 }
 /** Without the right to trace context switches, only some waits in a hundred get a sample, which shows their function. */
 const WANTED = { tripSamples: 300, waits: 200, workSamples: 1500 }
+/** perf takes seconds to unwind so many stacks, and members that spin would give twenty times as many. */
+const SAMPLES_MAX = 8000
 /** On a busy machine the tools take longer, and one may hang. */
 const DEADLINE_MS = DURATION_MS.maxOfJvm + 30_000
 const DEBUG_BUILD = /(?:^|\/)target\/(?:[^/]+\/)?debug\//
 const TOO_SLOW = { reason: 'tracing took too long', advice: 'Use flamegraph in place of run.' }
+const NO_HOOK = {
+  reason: "swimbench's profiler was not loaded into Python",
+  advice: 'Set PYTHONPATH in the command and not in a script, or use flamegraph with py-spy.',
+}
 const EXITED = { reason: 'a member exited while it was traced', advice: null }
 
 /**
@@ -63,7 +70,8 @@ export async function planUntimed(
     )
     return async () => {
       await using untimed = prepared
-      return await traceRun(untimed.start, options)
+      options.note?.('Profiling the Python functions in a second cluster.')
+      return await traceRun(untimed, options)
     }
   } catch (error) {
     const reason = `a second cluster could change your files (${messageOf(error)})`
@@ -74,29 +82,33 @@ export async function planUntimed(
 
 /** Empty after Ctrl-C. It never throws, because a failure costs only this explanation. */
 export async function traceRun(
-  open: () => Promise<TracedCluster>,
+  subject: Pick<UntimedPython, 'start'> & Partial<Pick<UntimedPython, 'whyEnded'>>,
   options: RunTracing,
 ): Promise<RunTrace> {
   const signal = AbortSignal.any([options.signal, AbortSignal.timeout(DEADLINE_MS)])
   let members: TracedCluster['members'] = []
   const openAndTrace = async (): Promise<RunTrace> => {
-    const cluster = await open()
+    const cluster = await subject.start()
     members = cluster.members
     return await trace(cluster, { ...options, signal })
   }
   const traced = await openAndTrace().catch((error: unknown): RunTrace => {
     if (options.signal.aborted) return {}
-    const unnamed = signal.aborted ? TOO_SLOW : obstacleOf(error)
-    return { sites: { roundTrips: 0, sites: [], unnamed } }
+    return failedFor(signal.aborted ? TOO_SLOW : obstacleOf(error))
   })
-  const { sites } = traced
-  // Without a typical round trip, the record has no place for this.
-  if (options.typical === undefined && sites?.unnamed) {
-    const { reason, advice } = sites.unnamed
-    options.note?.(`Functions are not named, because ${reason}. ${advice ?? ''}`.trim())
-  }
   const hasExit = members.some(({ pid }) => readProcess(pid)?.isZombie ?? true)
-  return sites?.roundTrips === 0 && hasExit ? { sites: { ...sites, unnamed: EXITED } } : traced
+  const hasNothing = traced.sites?.roundTrips === 0 && traced.work === undefined
+  const obstacle = subject.whyEnded?.() ?? (hasNothing && hasExit ? EXITED : undefined)
+  const result = obstacle ? failedFor(obstacle) : traced
+  const { reason, advice } = result.sites?.unnamed ?? {}
+  // Without a typical round trip, the record has no place for this.
+  if (options.typical === undefined && reason !== undefined)
+    options.note?.(`Functions are not named, because ${reason}. ${advice ?? ''}`.trim())
+  return result
+}
+
+function failedFor(unnamed: Undivided): RunTrace {
+  return { sites: { roundTrips: 0, sites: [], unnamed } }
 }
 
 async function trace(cluster: TracedCluster, options: RunTracing): Promise<RunTrace> {
@@ -106,7 +118,7 @@ async function trace(cluster: TracedCluster, options: RunTracing): Promise<RunTr
   const runtimes = members.map(({ pid }) => runtimeOf(pid))
   // See `Trace.work`.
   const needsPySpy = runtimes.includes('python') && !members.some(({ pid }) => samplesFileOf(pid))
-  if (typical === undefined && needsPySpy) return {}
+  if (typical === undefined && needsPySpy) return failedFor(NO_HOOK)
   const result = await traceRoundTrips([{ ...cluster, members }], {
     ...options,
     ...samplingOf(options, runtimes),
@@ -115,7 +127,7 @@ async function trace(cluster: TracedCluster, options: RunTracing): Promise<RunTr
     withOwners: (profile) => withSubjectAsOwn(profile, program.name),
   })
   const trips = (result.clusters[0]?.trips ?? []).filter(({ steps }) => steps.length > 0)
-  const unnamed = result.unnamed ?? result.undivided
+  const unnamed = (result.unnamed && needsPySpy ? NO_HOOK : result.unnamed) ?? result.undivided
   const hasGoroutines = runtimes.includes('go')
   const sites = typicalSites(trips, { states, waitsAlone: options.waitsAlone, hasGoroutines })
   const missesKernel = result.missesKernel === true
@@ -161,19 +173,17 @@ function samplingOf(
 ): Required<Pick<TraceOptions, 'durationMs' | 'workMs' | 'frequencyHz'>> {
   const members = runtimes.length
   const msFor = (wanted: number, perS: number): number => (1000 * wanted) / (members * perS)
-  const workMs = program.isBuiltIn ? 0 : msFor(WANTED.workSamples, timed.cpuS * FREQUENCY_HZ)
+  const workMsAt = (hz: number): number => msFor(WANTED.workSamples, timed.cpuS * hz)
   const tripsMs = (one: TypicalRoundTrip): number =>
     largeStates(one).some((state) => state !== 'running')
       ? msFor(WANTED.waits, timed.answers)
       : msFor(WANTED.tripSamples, timed.answers * one.peerS.running * FREQUENCY_HZ)
-  const wantedMs = typical ? tripsMs(typical) : workMs
+  const wantedMs = typical ? tripsMs(typical) : workMsAt(FREQUENCY_HZ)
   const max = runtimes.includes('jvm') ? DURATION_MS.maxOfJvm : DURATION_MS.max
   const durationMs = clamp(Math.min(wantedMs, timed.ms), { min: DURATION_MS.min, max })
-  return {
-    durationMs,
-    workMs,
-    frequencyHz: wantedMs > durationMs ? 2 * FREQUENCY_HZ : FREQUENCY_HZ,
-  }
+  const readableHz = Math.ceil(msFor(SAMPLES_MAX, timed.cpuS) / durationMs)
+  const frequencyHz = Math.min(readableHz, (wantedMs > durationMs ? 2 : 1) * FREQUENCY_HZ)
+  return { durationMs, frequencyHz, workMs: program.isBuiltIn ? 0 : workMsAt(frequencyHz) }
 }
 
 function hasDebugInformation(pid: number): boolean {

@@ -72,7 +72,7 @@ export async function attachProfiler(
 ): Promise<AttachedProfiler> {
   const { may } = await allowance()
   const runtime = runtimeOf(target.pid)
-  const hasHook = samplesFileOf(target.pid) !== undefined
+  const hasHook = runtime === 'python' && target.memberPids().flat().some(samplesFileOf)
   const profilers = hasHook ? IN_PROCESS : PROFILERS[runtime]
   const hasMap = runtime !== 'jvm' && !hasHook && readText(perfMapPath(target.pid)) !== ''
   const first = chosen ?? (hasMap ? perf : profilers[0]?.backend)

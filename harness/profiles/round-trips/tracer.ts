@@ -124,7 +124,12 @@ export async function traceRoundTrips(
   const found = await Promise.all(clusters.map((one, at) => tripsOf(one, at, window, addresses)))
   switches.read()
   switches[Symbol.dispose]()
-  for (const member of members) threads.set(member.address, ownThreads(member))
+  for (const member of members) {
+    // A thread that served one message has ended by now.
+    const seen = (switches.log.within(member.address, window) ?? []).map(({ tid }) => tid)
+    const tids = new Set([...ownThreads(member), ...seen.filter((tid) => !ofProfiler.has(tid))])
+    threads.set(member.address, [...tids])
+  }
   if (attached?.watch.halt) options.onSampled?.()
 
   const { choose = (trips) => trips.slice(-TRIPS_MAX) } = options

@@ -168,7 +168,7 @@ async function traceMembers(
     : await planUntimed(cluster, specAgain(run), options)
   if (untimed !== undefined) return untimed
   run.phases.enter('tracing')
-  return await run.whileTraced(() => traceRun(async () => cluster, options))
+  return await run.whileTraced(() => traceRun({ start: async () => cluster }, options))
 }
 
 /** Another cluster like that of the run. */

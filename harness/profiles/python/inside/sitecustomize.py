@@ -16,8 +16,10 @@ def hide_from_children():
 if sys.version_info >= (3, 8) and os.path.basename(sys.argv[0]) not in LAUNCHERS:
     hide_from_children()
     try:
+        import swimbench_guard
         import swimbench_sampler
 
+        swimbench_guard.install(FOLDER)
         swimbench_sampler.install(FOLDER)
     except (ImportError, OSError):
         pass  # swimbench finds no file of samples, and uses another profiler.

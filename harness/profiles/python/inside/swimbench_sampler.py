@@ -16,6 +16,7 @@ STEP_NS = 50_000
 MEBIBYTE = 1 << 20
 FILE_BYTES = 8 * MEBIBYTE
 CALIBRATION_CALLS = 200
+LOOK_AROUND_NS = 500_000_000
 
 
 class Log:
@@ -31,6 +32,9 @@ class Log:
         self.numbers = itertools.count(1)
         # Each value also keeps its code alive, so that no other gets its id.
         self.nodes = {}
+        # The kernel's id of each thread that has a hook, by Python's.
+        self.tids = {}
+        self.looked_ns = 0
 
     def write(self, *fields):
         line = "\t".join(map(str, fields)).encode("utf-8", "replace") + b"\n"
@@ -55,6 +59,13 @@ class Log:
         name = getattr(built_in, "__qualname__", "")
         known = self.nodes.get((node, name))
         return known[0] if known else self.add(node, name, None, name, "<built-in>")
+
+    def look_around(self, now_ns):
+        """A loop without calls never enters the hook, so another thread has to say where it is."""
+        self.looked_ns = now_ns
+        for thread, frame in sys._current_frames().items():
+            if thread in self.tids and thread != threading.get_ident():
+                self.write("seen", self.node_of(frame, None), self.tids[thread], now_ns)
 
     def add(self, parent, key, code, name, file):
         node = next(self.numbers)
@@ -90,7 +101,7 @@ def make_hook(switch, bias_ns, step_ns, sample):
 
 def make_sampler(log):
     """For one thread. The time since the hook was left belongs to one function, and is the only time that can have had a wait."""
-    tid = threading.get_native_id()
+    tid = log.tids[threading.get_ident()] = threading.get_native_id()
     away_ns = 0
 
     def sample(frame, event, argument, from_ns, to_ns, owed_ns):
@@ -104,6 +115,8 @@ def make_sampler(log):
             is_built_in = event in ("c_return", "c_exception")
             node = log.node_of(frame.f_back if event == "call" else frame, argument if is_built_in else None)
             log.write("time", node, tid, from_ns, to_ns, steps, waited_ns)
+        if to_ns - log.looked_ns > LOOK_AROUND_NS:
+            log.look_around(to_ns)
         away_ns = monotonic_ns() - thread_time_ns()
         return rest_ns if from_ns else 0
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { profilesOf, readStretches } from '../../../../analysis/profiles/readers/python-samples.ts'
+import { profilesOf, readSamples } from '../../../../analysis/profiles/readers/python-samples.ts'
 import { periodWeights } from '../../../support/period-weights.ts'
 
 const US = 1000
@@ -13,7 +13,7 @@ const NODES = [
 const time = (node, fromUs, toUs, steps, waitedUs) =>
   ['time', node, 71, fromUs * US, toUs * US, steps, waitedUs * US].join('\t')
 const weights = (lines, periods) =>
-  profilesOf(readStretches([...NODES, ...lines].join('\n')), periods).map(periodWeights)
+  profilesOf(readSamples([...NODES, ...lines].join('\n')).stretches, periods).map(periodWeights)
 
 test('a socket call is a system call, and a comprehension belongs to its function', () => {
   const lines = [time(2, 0, 9000, 1, 8950), time(3, 9000, 9200, 4, 0), time(4, 9200, 9250, 1, 0)]
