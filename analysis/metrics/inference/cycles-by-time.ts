@@ -45,7 +45,7 @@ const AMBIGUOUS = 'requests cannot be told apart from one-way gossip or heartbea
 
 /** Heartbeats have no round trip that an adapter could time. */
 export function seemsOneWay(withheld: string): boolean {
-  return withheld === NO_REPLIES || withheld === AMBIGUOUS
+  return [NO_REPLIES, IN_PHASE, AMBIGUOUS].includes(withheld)
 }
 
 /** A message counts as a request if its `requestScore` is at least this share of the p95 score of answered messages. */

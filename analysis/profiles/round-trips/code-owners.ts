@@ -24,7 +24,7 @@ export function ownersOf(
       return AUTHOR
     // The outermost library has called the others.
     const [library] = stack.flatMap((frame) => libraryOf(frame) ?? [])
-    return library ?? (stack.some(isOwn) ? AUTHOR : undefined)
+    return library ?? (stack.some(isOwn) ? AUTHOR : stack.flatMap(goServerOf)[0])
   }
   const work = times.filter(({ activity }) => activity === 'works')
   const shares = [...Map.groupBy(work, ownerOf)]
@@ -35,6 +35,12 @@ export function ownersOf(
   )
   const ownShare = shares.find(({ name }) => name === AUTHOR)?.share ?? 0
   return { ownShare, ...(mainLibrary && { mainLibrary }) }
+}
+
+/** A package of Go's standard library with goroutines of its own, such as net/http. */
+function goServerOf({ name }: Frame): string[] {
+  const path = goPackage(name)
+  return path?.includes('/') && !path.startsWith('internal/') ? [path] : []
 }
 
 function libraryOf({ name, file, layer }: Frame): string | undefined {

@@ -8,7 +8,7 @@ import { isEntryPoint } from '../../round-trips/sites.ts'
 import { systemCallIn } from '../../round-trips/wait-purpose.ts'
 import { goPackage, JVM_FILE, namespacesOf } from '../../stacks/code-origin.ts'
 import type { Frame } from '../../stacks/profile.ts'
-import { activityOfFrame } from '../metrics/activities.ts'
+import { activityOfFrame, waitOf } from '../metrics/activities.ts'
 
 type Stack = readonly Frame[]
 
@@ -23,7 +23,7 @@ const RECEIVES =
 const SENDS = /^(?:__libc_|__)?(?:send(?:to|m?msg|6)?|sock_write_iter)$/
 /** The sockets of Java, Go, Node.js and asyncio run much code of their own around those calls, and so do Java's selectors. */
 const SOCKET_API =
-  /^(?:java\.net\.DatagramSocket|sun\.nio\.ch\.DatagramChannelImpl)\.(?:send|receive)$|^sun\.nio\.ch\.SelectorImpl\.select|^net\.\(\*UDPConn\)\.(?:Read|Write)|^Socket\.send$|^_SelectorDatagramTransport\.sendto$/
+  /^(?:java\.net\.DatagramSocket|sun\.nio\.ch\.DatagramChannelImpl)\.(?:send|receive)$|^sun\.nio\.ch\.SelectorImpl\.select|^net\.\(\*(?:UDPConn|conn)\)\.(?:Read|Write)|^Socket\.send$|^_SelectorDatagramTransport\.sendto$/
 const PACKETS = fixedFrame(FIXED_COSTS.packets)
 const LOOP = fixedFrame(FIXED_COSTS.loop)
 
@@ -53,7 +53,7 @@ export function withFixedCostsApart(
     // A call into the standard library, such as one that compiles a regular expression, shows where in the loop to look.
     if (!isEntryPoint(owner) && isStandardCall(callees[0])) return stack
     const inLibrary = callees.some((frame) => isLibrary(frame) && !isLoop(frame))
-    return activities.length > 0 || inLibrary ? callees : [LOOP]
+    return activities.length > 0 || inLibrary || callees.some(waitOf) ? callees : [LOOP]
   }
 }
 

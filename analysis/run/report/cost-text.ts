@@ -18,12 +18,15 @@ export const WORTH = { first: 0.05, further: 0.1, inAll: 0.1 }
 export const LEADS_MAX = 2
 /** One cost with fewer samples may be chance. With fewer in all, a cost of a tenth would have that few. */
 export const SAMPLES = { ofCost: 8, toRank: 80 }
+const BARE_CALL = /system call/
 const SCRIPT = /\.(?:[cm]?[jt]s|py)$/
 
 /** The costs that have enough samples, each as a share of `whole`. */
 export function workLeads(work: TypicalWork, whole: string, traced: Sources): WorkLead[] {
   const ofWork = (share: number): string => `${roundedPercent(share)} of ${whole}`
-  const ofCosts = work.costs.map((cost) => ({
+  // A system call without its caller is no place to edit.
+  const costs = work.costs.filter((cost) => cost.function || !BARE_CALL.test(cost.activity ?? ''))
+  const ofCosts = costs.map((cost) => ({
     share: cost.share,
     text: `${ofWork(cost.share)} is ${costText(cost, traced)}`,
     isForeign: isForeign(cost, traced),

@@ -25,7 +25,7 @@ import {
   workLeads,
 } from './cost-text.ts'
 import { leadingDelayedAck } from './delayed-ack.ts'
-import { memberWorkLeads, memberWorkSentences } from './member-work-text.ts'
+import { memberWorkLeads, memberWorkSentences, spinningSentence } from './member-work-text.ts'
 
 type Lead = Omit<WorkLead, 'share'> & { readonly timeS: number }
 
@@ -70,7 +70,9 @@ export function nextStep(record: RunRecord): Block | undefined {
   const isForUser = traced?.sources !== undefined || (isTyped && traced !== undefined)
   if (!needsNoDelay && !isForUser && !hasNoRtt) return undefined
   const hasLead =
-    needsNoDelay || leadsToEdit(typical, memberWork).some(({ isForeign }) => !isForeign)
+    needsNoDelay ||
+    spinningSentence(record) ||
+    leadsToEdit(typical, memberWork).some(({ isForeign }) => !isForeign)
   const step = hasLead ? 'Next, edit the code and run' : 'To check an edit, run'
   const texts = {
     commit: 'To check an edit with swimbench compare, first commit this folder to git.',

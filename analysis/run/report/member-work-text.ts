@@ -10,14 +10,17 @@ import { foreignText, LEADS_MAX, SAMPLES, WORTH, type WorkLead, workLeads } from
 const MOSTLY_FIXED = 0.5
 /** A member that handles a packet in a millisecond is slow, and no real one needs ten. */
 const SPINNING = { cores: 0.15, perPacketS: 0.01 }
-const BARE_CALL = /system call/
+/** A loop that sleeps between its tries uses less, and nearly all of it to wake up and to try. */
+const POLLING = { cores: 0.01, fixedShare: 0.8 }
 
 /** For members at rest that use far more CPU time than their packets could need. */
 export function spinningSentence(record: RunRecord): string | undefined {
-  const { cpu, traffic, faults, updates, peers } = record
+  const { cpu, traffic, faults, updates, peers, memberWork: work } = record
   const [cores, packetsPerS] = [cpu.perAgent ?? 0, traffic?.packetsPerMemberPerSecond ?? 0]
   const isAtRest = faults.length === 0 && !updates && !peers
-  if (!isAtRest || packetsPerS === 0 || cores < SPINNING.cores) return undefined
+  const mostlyWakes = work && work.schedulingShare + work.packetsShare >= POLLING.fixedShare
+  const coresMin = mostlyWakes ? POLLING.cores : SPINNING.cores
+  if (!isAtRest || packetsPerS === 0 || cores < coresMin) return undefined
   const perPacketS = cores / packetsPerS
   if (perPacketS < SPINNING.perPacketS) return undefined
   const time = formatDurationShort(Number(perPacketS.toPrecision(2)))
@@ -48,9 +51,7 @@ export function memberWorkSentences(work: MemberWork | undefined): string[] {
 export function memberWorkLeads(work: MemberWork | undefined): WorkLead[] {
   if (work === undefined || work.samples < SAMPLES.toRank) return []
   if (foreignText(work, '', work) !== undefined) return []
-  // A system call without its caller is no place to edit.
-  const costs = work.costs.filter((cost) => cost.function || !BARE_CALL.test(cost.activity ?? ''))
-  return workLeads({ ...work, costs }, wholeOf(work), work)
+  return workLeads(work, wholeOf(work), work)
     .sort((one, other) => other.share - one.share)
     .filter(({ share }, rank) => share >= (rank === 0 ? WORTH.first : WORTH.further))
     .slice(0, LEADS_MAX)

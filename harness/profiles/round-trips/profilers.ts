@@ -112,7 +112,8 @@ export function obstacleOf(error: unknown): Undivided {
 }
 
 async function watchWithPerf(target: Target, options: ProfilerOptions): Promise<Watch<Profiled>> {
-  const waitAddresses = goWaitAddresses(target.memberPids().flat())
+  // The kernel's work for a breakpoint is sampled too, and can be a tenth of a member's.
+  const waitAddresses = options.skipsWaits ? [] : goWaitAddresses(target.memberPids().flat())
   const plain = () => perf.watch(target, options)
   if (waitAddresses.length === 0) return await plain()
   // Some virtual machines have no breakpoints.

@@ -33,13 +33,14 @@ test('a receive loop is named for its calls into the standard library, but not f
   const work = wholeWork([
     time(10, own('serve'), libc('recvfrom')),
     time(30, own('serve')),
+    time(100, own('serve'), libc('usleep'), libc('clock_nanosleep')),
     time(60, own('serve'), compile, libc('malloc')),
   ])
   assert.deepEqual(
     work.costs.map((cost) => [cost.function.name, cost.call, cost.share.toFixed(2)]),
-    [['serve', compile.name, '0.60']],
+    [['serve', compile.name, '0.30']],
   )
-  assert.equal(work.loopShare.toFixed(2), '0.30')
+  assert.deepEqual([work.loopShare.toFixed(2), work.schedulingShare.toFixed(2)], ['0.15', '0.50'])
 })
 
 test("a library's work is the author's only if one of their functions calls it", () => {
@@ -53,5 +54,20 @@ test("a library's work is the author's only if one of their functions calls it",
   assert.deepEqual(
     [ownShare.toFixed(2), mainLibrary.name, mainLibrary.share.toFixed(2)],
     ['0.04', 'github.com/hashicorp/memberlist', '0.70'],
+  )
+})
+
+test("the goroutines of Go's HTTP server are that package's, apart from their socket", () => {
+  const go = (samples, ...names) => ({
+    ...time(samples),
+    stack: ['runtime.goexit', ...names].map((name) => frame(name, 'member', 'stdlib')),
+  })
+  const { mainLibrary, packetsShare } = wholeWork([
+    go(70, 'net/http.(*conn).serve', 'net/textproto.readMIMEHeader'),
+    go(30, 'net/http.(*conn).serve', 'net.(*conn).Write', 'syscall.Syscall'),
+  ])
+  assert.deepEqual(
+    [mainLibrary.name, mainLibrary.share.toFixed(2), packetsShare.toFixed(2)],
+    ['net/http', '0.70', '0.30'],
   )
 })

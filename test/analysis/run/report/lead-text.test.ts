@@ -104,13 +104,19 @@ test('the next command has what a bare compare would lack', () => {
 
 test('a run without an RTT leads to flamegraph, unless the machine was the cause', () => {
   const stepOf = (loopback) =>
-    nextStep({ rtt: null, rttWithheld: 'no pairs', faults: [], measuredUnder: { loopback } })?.text
+    nextStep({
+      rtt: null,
+      rttWithheld: 'no pairs',
+      faults: [],
+      cpu: {},
+      measuredUnder: { loopback },
+    })?.text
   assert.match(stepOf(undefined), /flamegraph/)
   assert.equal(stepOf('uncaptured'), undefined)
 })
 
 test('a typed command without an RTT is led to compare, even if no profiler could attach', () => {
-  const run = { rtt: null, rttWithheld: 'no pairs', faults: [], measuredUnder: {} }
+  const run = { rtt: null, rttWithheld: 'no pairs', faults: [], cpu: {}, measuredUnder: {} }
   assert.match(nextStep({ ...run, implementation: { command: './mine' } }).text, /compare$/)
 })
 
@@ -129,7 +135,7 @@ test('the whole CPU use gives the lead only if the round trips cannot', () => {
 test('a profiled program without an RTT is led to compare, and to an edit only of its own code', () => {
   const stepOf = (cost) =>
     nextStep({
-      ...{ rtt: null, rttWithheld: 'no pairs', faults: [], measuredUnder: {} },
+      ...{ rtt: null, rttWithheld: 'no pairs', faults: [], cpu: {}, measuredUnder: {} },
       memberWork: wholeOf({ costs: [{ function: { name: 'decode' }, share: 0.3, ...cost }] }),
     }).text
   assert.match(stepOf({ isLibrary: true }), /^To check an edit.*compare$/)
