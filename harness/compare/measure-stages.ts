@@ -143,8 +143,8 @@ async function trace(
   return await explainSides({ ...pairing, ...question, folder, leakTrials, waiting }, plan)
 }
 
-/** A wait costs a little CPU time too. */
-const MOSTLY_WORK = 0.75
+/** The added CPU time for each probe, as a multiple of the delay. A wait costs a little too, and much more is work beside the probes. */
+const WORK = { min: 0.75, max: 2 }
 
 function slowdownOf(comparison: Comparison, { blocks }: MeasuredBlocks): Slowdown | undefined {
   const delayS = rttChangeS(comparison) ?? 0
@@ -155,8 +155,8 @@ function slowdownOf(comparison: Comparison, { blocks }: MeasuredBlocks): Slowdow
       ? (candidate.cpu.perAgent - base.cpu.perAgent) * candidate.config.nodes
       : [],
   )
-  const isWork = addedCores.length > 0 && median(addedCores) / probesPerS > MOSTLY_WORK * delayS
-  return { delayS, probesPerS, isWork }
+  const ratio = addedCores.length > 0 ? median(addedCores) / probesPerS / delayS : 0
+  return { delayS, probesPerS, isWork: ratio > WORK.min && ratio < WORK.max }
 }
 
 /** Frequent collections multiply a member's CPU use. Beside the traced clusters, busy members would overload the machine. */

@@ -41,9 +41,10 @@ export function suspectOf(
       return timeS === undefined || difference(timeS) / changeS >= part
     }
   const site = comparison.rttCause?.site
-  // If the probe waits for another thread, the work of that thread is the cost.
+  // If the probe waits for another thread, the work of that thread is the cost. Without root, such a wait may have only its call.
+  const isForThread = site?.waitsFor === 'thread' || (site && placeText(site) === 'futex')
   const isOfSite = ({ name }: Change): boolean =>
-    site?.activity === 'works' ? name === site.function : site?.waitsFor === 'thread'
+    site?.activity === 'works' ? name === site.function : isForThread === true
   // Only a site is known to lie inside the round trip, and a tracer inflates the time of a call.
   return (
     functions.filter(isOfSite).find(takes(DELAY_PART_MIN)) ??

@@ -13,7 +13,7 @@ import type { SteadyCluster } from './steady-cluster.ts'
 export type Slowdown = {
   readonly delayS: number
   readonly probesPerS: number
-  /** The members' CPU use rose by most of the delay, so the profile of all their work will show it too. */
+  /** The members' CPU use rose by about the delay, so the profile of all their work will show it too. */
   readonly isWork?: boolean
 }
 

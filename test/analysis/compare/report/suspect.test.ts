@@ -63,6 +63,12 @@ for (const [name, changes, site, step] of [
     'look at hash, which takes 900 µs more CPU time per probe cycle',
   ],
   [
+    'the same if the wait has only its call',
+    [time('function', 'hash', 900)],
+    { member: 'peer', activity: 'waits', call: 'futex' },
+    'look at hash, which takes 900 µs more CPU time per probe cycle',
+  ],
+  [
     'the scaled time of a function whose own exceeds the delay',
     [time('function', 'hash', 1500)],
     { ...WORK, function: 'hash' },

@@ -89,14 +89,15 @@ test('a few samples neither name a function nor say that none stands out', () =>
 })
 
 test('only a program that the user can edit gets compare as its next command', () => {
-  const stepOf = (traced) => nextStep({ typicalRoundTrip: typicalOf({}, {}, traced) })?.text
+  const stepOf = (traced) =>
+    nextStep({ cpu: {}, faults: [], typicalRoundTrip: typicalOf({}, {}, traced) })?.text
   assert.match(stepOf({}), /swimbench compare$/)
   assert.equal(stepOf({ sources: undefined }), undefined)
 })
 
 test('the next command has what a bare compare would lack', () => {
   const stepOf = (compareNeeds) =>
-    nextStep({ typicalRoundTrip: typicalOf({}, {}, {}), compareNeeds })?.text
+    nextStep({ cpu: {}, faults: [], typicalRoundTrip: typicalOf({}, {}, {}), compareNeeds })?.text
   assert.match(stepOf('build'), /swimbench compare --build /)
   assert.match(stepOf('start'), /swimbench compare --start /)
   assert.doesNotMatch(stepOf('commit'), /: swimbench compare/)
