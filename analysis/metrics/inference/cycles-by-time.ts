@@ -38,7 +38,7 @@ export function adviceOnFewMessages(withheld: string | undefined): string | unde
   return 'For more messages, raise --duration or --nodes, or shorten the probe interval.'
 }
 
-export const NO_REPLIES =
+const NO_REPLIES =
   'no prompt replies were found: members only gossip or send heartbeats, or are overloaded'
 const IN_PHASE = "replies cannot be told apart from messages on the members' own timers"
 const AMBIGUOUS = 'requests cannot be told apart from one-way gossip or heartbeats'

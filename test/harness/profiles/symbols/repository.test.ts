@@ -33,7 +33,7 @@ test("code is the author's if it lies in the repository", async () => {
     writeFileSync(at(path), text)
   }
   const objects = [at('libmine.so'), at('env/libtheirs.so')]
-  for (const path of objects) execFileSync('gcc', ['-shared', at('empty.c'), '-o', path])
+  for (const path of objects) execFileSync('cc', ['-shared', at('empty.c'), '-o', path])
   const env = { ...process.env, LD_PRELOAD: objects.join(':') }
   const member = spawn('sh', ['-c', 'echo; read _'], { cwd: folder.path, env })
   await once(member.stdout, 'data')
