@@ -1,6 +1,5 @@
 /** The stages of a timed comparison, in their order. Each stores its runs in the plan's folder, and makes only those that are missing. */
 import { availableParallelism } from 'node:os'
-import { median } from 'simple-statistics'
 import { rttChangeS } from '../../analysis/compare/changes/rtt-cause.ts'
 import { needsTracing } from '../../analysis/compare/judgement/counted-stage.ts'
 import { changeOfTime } from '../../analysis/compare/judgement/weigh-trials.ts'
@@ -9,7 +8,6 @@ import type { StageName } from '../../analysis/compare/sections/checks.ts'
 import { outweighsMedian } from '../../analysis/compare/tail/tail-row.ts'
 import { costMetricNamed } from '../../analysis/cost/metrics/cost-metrics.ts'
 import { isCandidateBroken } from '../../analysis/judgement/failures/failed-runs.ts'
-import type { Comparison } from '../../analysis/records/comparison.ts'
 import type { Explanation } from '../../analysis/records/explanation.ts'
 import { withinDeadline } from '../measurements/experiment/deadline.ts'
 import { hadConflict, isComplete, type MeasuredBlocks } from './blocks/block-set.ts'
@@ -17,7 +15,6 @@ import type { Sides } from './blocks/block-trials.ts'
 import type { FirstRoundRequest } from './blocks/first-round.ts'
 import { type Measured, measureBlocks } from './blocks/measure-blocks.ts'
 import type { Pairing } from './blocks/round.ts'
-import { sampleRateOf } from './blocks/sizing.ts'
 import type { BuiltSides } from './build-sides.ts'
 import { countFirst, countForGate, type FirstCounts } from './cost-stage.ts'
 import { followLeaks } from './follow-leaks.ts'
@@ -33,7 +30,7 @@ import {
   startTrials,
   type WaitingTrials,
 } from './traced-trials/explain-sides.ts'
-import type { Slowdown } from './traced-trials/session.ts'
+import { slowdownOf } from './traced-trials/slowdown.ts'
 
 /** Of all cores. */
 const LIGHT_MEMBER_SHARE = 0.005
@@ -130,7 +127,8 @@ async function trace(
   if (pairing === undefined) return undefined
   const tail =
     pairing === blocks.pairing && outweighsMedian(comparison) ? comparison.tail : undefined
-  const slowdown = pairing === blocks.pairing ? slowdownOf(comparison, blocks) : undefined
+  const delayS = pairing === blocks.pairing ? rttChangeS(comparison) : undefined
+  const slowdown = slowdownOf(delayS ?? 0, blocks.blocks)
   const hasTimedRegression = hasSlowRow || comparison.verdict === 'regression'
   const leakTrials = hasTimedRegression ? 'never' : whenToSeekLeaks(blocks)
   const isMemoryOnly =
@@ -141,22 +139,6 @@ async function trace(
   const question = { tail, slowdown, isMemoryOnly }
   const { folder } = blocks
   return await explainSides({ ...pairing, ...question, folder, leakTrials, waiting }, plan)
-}
-
-/** The added CPU time for each probe, as a multiple of the delay. A wait costs a little too, and much more is work beside the probes. */
-const WORK = { min: 0.75, max: 2 }
-
-function slowdownOf(comparison: Comparison, { blocks }: MeasuredBlocks): Slowdown | undefined {
-  const delayS = rttChangeS(comparison) ?? 0
-  if (delayS <= 0) return undefined
-  const probesPerS = sampleRateOf(blocks.flatMap(({ candidate }) => candidate ?? []))
-  const addedCores = blocks.flatMap(({ base, candidate }) =>
-    base?.cpu.perAgent && candidate?.cpu.perAgent
-      ? (candidate.cpu.perAgent - base.cpu.perAgent) * candidate.config.nodes
-      : [],
-  )
-  const ratio = addedCores.length > 0 ? median(addedCores) / probesPerS / delayS : 0
-  return { delayS, probesPerS, isWork: ratio > WORK.min && ratio < WORK.max }
 }
 
 /** Frequent collections multiply a member's CPU use. Beside the traced clusters, busy members would overload the machine. */
