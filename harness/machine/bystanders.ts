@@ -3,6 +3,7 @@
  * itself. Both wake occasionally and work briefly, on several cores during garbage collection, which would delay a
  * datagram that arrives meanwhile. Their priority is restored on every kind of exit; after a SIGKILL, npx exits too.
  */
+import { constants, setPriority } from 'node:os'
 import { SCHED_BATCH, SCHED_OTHER } from '../../agent/transport/linux/constants.ts'
 import { setScheduling } from '../../agent/transport/linux/schedule.ts'
 import { comeForward, standBack } from '../../agent/transport/linux/stand-back.ts'
@@ -54,6 +55,17 @@ export function wakePromptly(tid = process.pid): Disposable | undefined {
   if (isOfHost || policy !== SCHED_OTHER || nice === undefined) return undefined
   setScheduling(tid, { nice, sliceNs: SHORTEST_SLICE_NS })
   return { [Symbol.dispose]: () => void comeForward(tid, nice) }
+}
+
+/** Gives threads the lowest priority. An ordinary user cannot undo that, so it is for those of members that will only be stopped. */
+export function retire(tids: readonly number[]): void {
+  for (const tid of tids) {
+    try {
+      setPriority(tid, constants.priority.PRIORITY_LOW)
+    } catch {
+      // The thread has ended, or is another user's.
+    }
+  }
 }
 
 /**

@@ -2,6 +2,7 @@
  * Stores what both sides' members do inside their round trips: the slow ones for analysis/compare/tail/tail-cause.ts, or the typical
  * ones for analysis/compare/changes/rtt-cause.ts. The results are in the order of the clusters.
  */
+import { availableParallelism } from 'node:os'
 import { median } from 'simple-statistics'
 import { lengthOf } from '../../../analysis/metrics/latency/cause-observations.ts'
 import type { ProbeActivity, TracedProbes } from '../../../analysis/records/explanation.ts'
@@ -10,8 +11,10 @@ import type { RoundTrip } from '../../../analysis/round-trips/legs.ts'
 import type { StackTime } from '../../../analysis/round-trips/trip-stacks.ts'
 import { nearestToMedian } from '../../../analysis/round-trips/typical.ts'
 import { clamp } from '../../../analysis/statistics/clamp.ts'
+import { retire } from '../../machine/bystanders.ts'
 import { UserError } from '../../machine/errors.ts'
 import { nowNs } from '../../machine/now-ns.ts'
+import { threadsOf } from '../../machine/switches/switch-recorder.ts'
 import {
   FREQUENCY_HZ,
   type Trace,
@@ -31,6 +34,8 @@ const TYPICAL = { samples: 100, max: 1000, ms: { min: 1500, max: 15_000 }, share
 /** Without root, only some waits in a hundred get a sample, which shows their function. */
 const PROBES_WANTED = { forWork: 6, forWait: 80 }
 const RECENT_MS = 4000
+/** Members that use this share of all cores would make the reading of their samples take minutes. */
+const BUSY_SHARE = 0.5
 
 export async function traceSlowProbes(
   clusters: readonly SteadyCluster[],
@@ -94,11 +99,16 @@ export async function traceTypicalProbes(
 
 async function trace(
   clusters: readonly TracedCluster[],
-  { sides, table: { withOwners }, signal }: Session,
+  { sides, table: { withOwners }, signal, cores = 0 }: Session,
   options: Pick<TraceOptions, 'choose' | 'durationMs' | 'frequencyHz'>,
 ): Promise<Trace['clusters']> {
   const program = Object.values(sides.builds).find((one) => !one.program.isOurs)?.program
-  const traced = await traceRoundTrips(clusters, { ...options, program, withOwners, signal })
+  const onSampled = (): void => {
+    if (cores * clusters.length > BUSY_SHARE * availableParallelism())
+      retire(clusters.flatMap(({ members }) => members.flatMap(threadsOf)))
+  }
+  const tracing = { ...options, program, withOwners, onSampled, signal }
+  const traced = await traceRoundTrips(clusters, tracing)
   const { unnamed } = traced
   const hasStacks = traced.clusters.some(({ trips }) =>
     trips.some(({ times }) => times.some(({ stack }) => stack.length > 0)),

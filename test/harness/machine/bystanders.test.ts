@@ -1,11 +1,15 @@
 /** Uses real processes: a parent that is or is not named npx, and whose threads are busy while it waits. */
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
-import { release } from 'node:os'
+import { getPriority, release } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
-import { deprioritizeBystanders, wakePromptly } from '../../../harness/machine/bystanders.ts'
+import {
+  deprioritizeBystanders,
+  retire,
+  wakePromptly,
+} from '../../../harness/machine/bystanders.ts'
 import { findProgram, runCommand, startCommand } from '../../../harness/machine/command.ts'
 import { readText } from '../../../harness/machine/process-info.ts'
 import { FAST_PATH_MISSING } from '../../support/linux-thread.ts'
@@ -96,4 +100,14 @@ test("a profiler's thread in another process gets the shortest time slice", {
   slicesNs.push(sliceNsOf(sampler.pid))
   await sampler.endWithin(0)
   assert.deepEqual(slicesNs, [100_000, oursNs, oursNs])
+})
+
+test('a retired thread has the lowest priority, also beside one that has ended', async () => {
+  const start = () => startCommand('cat', [], { stdin: 'pipe', bound: true })
+  const [ended, member] = [await start(), await start()]
+  await ended.endWithin(0)
+  retire([ended.pid, member.pid])
+  const priority = getPriority(member.pid)
+  await member.endWithin(0)
+  assert.equal(priority, 19)
 })
