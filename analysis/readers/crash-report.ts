@@ -34,6 +34,9 @@ export function reportOf(exit: ExitDetails): CrashReport | undefined {
   return report?.runtime === 'node' ? { ...report, isFatal: true } : report
 }
 
+/** Maven follows its reason with advice on its own flags. */
+export const MAVEN_EPILOGUE = / -> \S*\[Help 1\].*/s
+
 /** The report that ends some output. */
 export function reportIn(output: string, status?: ExitStatus): CrashReport | undefined {
   const ending = endingIn(output, status)
@@ -44,7 +47,8 @@ export function reportIn(output: string, status?: ExitStatus): CrashReport | und
 export function lastLinesIn(output: string, status?: ExitStatus): string[] {
   const ending = endingIn(output, status)
   if (ending !== undefined) return quoteFrom(ending, QUOTING)
-  const lines = output.split(/\r?\n/).filter((line) => !NO_TEXT.test(line))
+  const beforeEpilogue = output.replace(MAVEN_EPILOGUE, '')
+  const lines = beforeEpilogue.split(/\r?\n/).filter((line) => !NO_TEXT.test(line))
   const last = lines.slice(-LINES_MAX)
   // A program that gives up may go on logging its shutdown, which would hide its reason.
   const isShutdown = last.every((line) => (levelOf(line) ?? 'error') !== 'error')

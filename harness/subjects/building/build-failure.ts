@@ -1,4 +1,5 @@
 /** Why a member cannot be built, and the remedy. */
+import { MAVEN_EPILOGUE } from '../../../analysis/readers/crash-report.ts'
 import { maskOutput } from '../../machine/credentials.ts'
 import type { Machine } from '../../machine/doctor/doctor-check.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -7,7 +8,6 @@ import { type FailureKind, isAtLeast } from './toolchain.ts'
 
 const EXCERPT_LINES = 8
 const EXCERPT_LINE_CHARS = 600
-const MAVEN_EPILOGUE = / -> \[Help 1\].*/s
 
 export class BuildError extends UserError {
   override readonly name: string = 'BuildError'

@@ -20,3 +20,9 @@ test('an earlier error does not displace last words that are not a log entry', (
   const output = [line('level=error msg="dial failed"'), ...SHUTDOWN, 'cannot open the lock file']
   assert.deepEqual(lastLinesIn(output.join('\n')), output.slice(-5))
 })
+
+test("Maven's reason is quoted, and not its advice on its own flags", () => {
+  const reason = '[ERROR] Failed to execute goal on project gossip: Could not resolve dependencies'
+  const advice = Array(6).fill('[ERROR] Re-run Maven using the -X switch.')
+  assert.deepEqual(lastLinesIn([`${reason} -> [Help 1]`, ...advice].join('\n')), [reason])
+})
