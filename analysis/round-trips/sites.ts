@@ -7,6 +7,7 @@
 import { getOrInsert } from '../records/get-or-insert.ts'
 import { OWN_LAYERS } from '../records/layer-names.ts'
 import type { TailCause } from '../records/tail.ts'
+import { withoutMajorVersion } from '../stacks/code-origin.ts'
 import { ANONYMOUS } from '../stacks/frame-name.ts'
 import { distinctName } from '../stacks/graph/wording.ts'
 import type { Frame } from '../stacks/profile.ts'
@@ -91,7 +92,7 @@ export function placeText({ call, function: own }: TailCause): string {
 }
 
 export function withoutImportPath(name: string): string {
-  return name.replace(IMPORT_PATH, '')
+  return withoutMajorVersion(name).replace(IMPORT_PATH, '')
 }
 
 export function isEntryPoint({ name }: Pick<Place, 'name'>): boolean {

@@ -13,6 +13,8 @@ test('a short name keeps the type and the function', () => {
     'slices.Sort[go.shape.[]uint32,go.shape.uint32]': 'slices.Sort[…]',
     '<foca::WrappedBuf<B> as postcard::Flavor>::try_extend': 'foca::WrappedBuf<B>::try_extend',
     'foca::Foca<T,C>::handle_data': 'foca::Foca<T,C>::handle_data',
+    'github.com/gubernator-io/gubernator/v2.auditPing': 'gubernator.auditPing',
+    'k8s.io/api/core/v1.(*Pod).Marshal': 'v1.(*Pod).Marshal',
     'memberlist/state.probe': 'state.probe',
     'call<a as b>::f': 'call<a as b>::f',
     '<a as b>::f<c>': '<a as b>::f<c>',
