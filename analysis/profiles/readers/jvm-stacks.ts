@@ -14,8 +14,18 @@ const TIERS: Readonly<Record<string, Tier>> = {
   i: 'inlined',
 }
 
-export function parseJvmStacks(text: string, frequencyHz: number, durationS: number): Profile {
+/**
+ * `totals` has the same stacks with their nanoseconds. Without perf events, the profiler's timer fires only at the scheduler's
+ * ticks, so that a sample may stand for dozens of intervals.
+ */
+export function parseJvmStacks(
+  text: string,
+  frequencyHz: number,
+  durationS: number,
+  totals = '',
+): Profile {
   const builder = new ProfileBuilder('on-cpu')
+  const [countOf, nanosecondsOf] = [numbersByStack(text), numbersByStack(totals)]
   const frameCache = new Map<string, { id: number; tier: Tier | undefined } | undefined>()
   for (const line of linesOf(text)) {
     const [, name = '', tid, stack = '', digits] =
@@ -37,7 +47,9 @@ export function parseJvmStacks(text: string, frequencyHz: number, durationS: num
       return id ?? []
     })
     const thread = builder.thread(name, Number(tid))
-    thread.hit(thread.stack(ids), count / frequencyHz, count)
+    const key = line.slice(0, line.lastIndexOf(' '))
+    const sampleS = (nanosecondsOf.get(key) ?? 0) / 1e9 / (countOf.get(key) ?? 1)
+    thread.hit(thread.stack(ids), sampleS > 0 ? count * sampleS : count / frequencyHz, count)
   }
   return builder.build({ title: '', unit: 'seconds', counts: 'samples', durationS })
 }

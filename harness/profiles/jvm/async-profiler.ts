@@ -22,6 +22,7 @@ import { jvmLaunch } from './jvm-launch.ts'
 
 /** The profiler stops itself after this time, in case swimbench is killed. It is longer than any capture. */
 export const TIMEOUT_S = 660
+const FORMAT = 'collapsed,threads,ann,lib,dot'
 
 export const asyncProfiler: Backend = {
   name: 'async-profiler',
@@ -71,12 +72,17 @@ export const asyncProfiler: Backend = {
       async stop(): Promise<Profiled> {
         const durationS = (performance.now() - startedMs) / 1000
         const fileOf = (pid: number) => join(folder, `${pid}.txt`)
-        await stopAll((pid) => `stop,collapsed,threads,ann,lib,dot,file=${fileOf(pid)}`)
+        const totalsOf = (pid: number) => join(folder, `${pid}.totals.txt`)
+        await stopAll((pid) => `stop,${FORMAT},file=${fileOf(pid)}`)
+        await Promise.allSettled(
+          pids.map((pid) => sendCommand(pid, `dump,${FORMAT},total,file=${totalsOf(pid)}`)),
+        )
         await refuseFullDisk(join(folder, 'profile'))
         const stacks = pids.map((pid) => readText(fileOf(pid))).join('')
+        const totals = pids.map((pid) => readText(totalsOf(pid))).join('')
         const pidsWithoutSamples = pids.filter((pid) => !existsSync(fileOf(pid)))
         return {
-          profiles: [parseJvmStacks(stacks, frequencyHz, durationS)],
+          profiles: [parseJvmStacks(stacks, frequencyHz, durationS, totals)],
           raw: [],
           warnings: pidsWithoutSamples.map((pid) => ({
             code: 'samples-lost',

@@ -60,3 +60,12 @@ test("perf's frames from a JVM, Python, vmlinux and a kernel module get their la
     ],
   )
 })
+
+test('a sample that stands for missed intervals has their time, and still counts once', () => {
+  const stack = '[main tid=7];app.Member.main_[0];app.Member.hash_[i]'
+  const other = '[main tid=7];app.Member.main_[0]'
+  const { threads } = parseJvmStacks(`${stack} 5\n${other} 2\n`, 1000, 1, `${stack} 20000000\n`)
+  const [{ tree }] = threads
+  assert.deepEqual([...tree.samples].filter(Boolean).sort(), [2, 5])
+  assert.deepEqual([...tree.self].filter(Boolean).sort(), [0.002, 0.02])
+})
