@@ -3,11 +3,10 @@
  * itself. Both wake occasionally and work briefly, on several cores during garbage collection, which would delay a
  * datagram that arrives meanwhile. Their priority is restored on every kind of exit; after a SIGKILL, npx exits too.
  */
-import { constants, setPriority } from 'node:os'
 import { SCHED_BATCH, SCHED_OTHER } from '../../agent/transport/linux/constants.ts'
 import { setScheduling } from '../../agent/transport/linux/schedule.ts'
 import { comeForward, standBack } from '../../agent/transport/linux/stand-back.ts'
-import { wrapSpawns } from './command.ts'
+import { runCommand, wrapSpawns } from './command.ts'
 import { isHostProcess } from './host-process.ts'
 import { findLauncher } from './launcher.ts'
 import {
@@ -15,6 +14,7 @@ import {
   type ProcessInfo,
   readProcess,
   readScheduling,
+  readText,
   readThreads,
 } from './process-info.ts'
 
@@ -57,15 +57,15 @@ export function wakePromptly(tid = process.pid): Disposable | undefined {
   return { [Symbol.dispose]: () => void comeForward(tid, nice) }
 }
 
-/** Gives threads the lowest priority. An ordinary user cannot undo that, so it is for those of members that will only be stopped. */
-export function retire(tids: readonly number[]): void {
-  for (const tid of tids) {
-    try {
-      setPriority(tid, constants.priority.PRIORITY_LOW)
-    } catch {
-      // The thread has ended, or is another user's.
-    }
-  }
+/**
+ * Moves processes to one core for good, if `taskset` is installed. A lower priority would not free the other cores, because
+ * the kernel shares them among sessions first, and each member has a session of its own.
+ */
+export async function confineToOneCore(pids: readonly number[]): Promise<void> {
+  const [, core] = /^Cpus_allowed_list:\s*(\d+)/m.exec(readText('/proc/self/status')) ?? []
+  if (core === undefined) return
+  const confine = (pid: number) => runCommand('taskset', ['-a', '-p', '-c', core, String(pid)])
+  await Promise.allSettled(pids.map(confine))
 }
 
 /**

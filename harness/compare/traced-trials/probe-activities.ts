@@ -11,10 +11,9 @@ import type { RoundTrip } from '../../../analysis/round-trips/legs.ts'
 import type { StackTime } from '../../../analysis/round-trips/trip-stacks.ts'
 import { nearestToMedian } from '../../../analysis/round-trips/typical.ts'
 import { clamp } from '../../../analysis/statistics/clamp.ts'
-import { retire } from '../../machine/bystanders.ts'
+import { confineToOneCore } from '../../machine/bystanders.ts'
 import { UserError } from '../../machine/errors.ts'
 import { nowNs } from '../../machine/now-ns.ts'
-import { threadsOf } from '../../machine/switches/switch-recorder.ts'
 import {
   FREQUENCY_HZ,
   type Trace,
@@ -105,7 +104,7 @@ async function trace(
   const program = Object.values(sides.builds).find((one) => !one.program.isOurs)?.program
   const onSampled = (): void => {
     if (cores * clusters.length > BUSY_SHARE * availableParallelism())
-      retire(clusters.flatMap(({ members }) => members.flatMap(threadsOf)))
+      void confineToOneCore(clusters.flatMap(({ members }) => members.flatMap(({ pids }) => pids)))
   }
   const tracing = { ...options, program, withOwners, onSampled, signal }
   const traced = await traceRoundTrips(clusters, tracing)

@@ -1,13 +1,13 @@
 /** Uses real processes: a parent that is or is not named npx, and whose threads are busy while it waits. */
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
-import { getPriority, release } from 'node:os'
+import { release } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import {
+  confineToOneCore,
   deprioritizeBystanders,
-  retire,
   wakePromptly,
 } from '../../../harness/machine/bystanders.ts'
 import { findProgram, runCommand, startCommand } from '../../../harness/machine/command.ts'
@@ -102,12 +102,14 @@ test("a profiler's thread in another process gets the shortest time slice", {
   assert.deepEqual(slicesNs, [100_000, oursNs, oursNs])
 })
 
-test('a retired thread has the lowest priority, also beside one that has ended', async () => {
+test('a process is confined to one core, also beside one that has ended', {
+  skip: findProgram('taskset') === undefined && 'taskset is not installed',
+}, async () => {
   const start = () => startCommand('cat', [], { stdin: 'pipe', bound: true })
   const [ended, member] = [await start(), await start()]
   await ended.endWithin(0)
-  retire([ended.pid, member.pid])
-  const priority = getPriority(member.pid)
+  await confineToOneCore([ended.pid, member.pid])
+  const status = readText(`/proc/${member.pid}/status`)
   await member.endWithin(0)
-  assert.equal(priority, 19)
+  assert.match(status, /^Cpus_allowed_list:\s*\d+$/m)
 })
