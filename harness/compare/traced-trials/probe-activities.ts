@@ -31,7 +31,9 @@ const ORDINARY_PROBES = 40
 /** The recording ends when each cluster should have had the wanted number of probes, and the delay that number of samples. */
 const TYPICAL = { samples: 100, max: 1000, ms: { min: 1500, max: 15_000 }, share: 0.8 }
 /** Without root, only some waits in a hundred get a sample, which shows their function. */
-const PROBES_WANTED = { forWork: 6, forWait: 80 }
+const PROBES_FOR_WAIT = 80
+/** Work gets the probes of this time, within these numbers. Fewer than the most may not show which threads form a pool. */
+const FOR_WORK = { durationS: 4.5, probes: { min: 6, max: 18 } }
 const RECENT_MS = 4000
 /** Members that use this share of all cores would make the reading of their samples take minutes. */
 const BUSY_SHARE = 0.5
@@ -68,7 +70,7 @@ export async function traceSlowProbes(
 }
 
 export function typicalProbesMs({ delayS, probesPerS, isWork }: Slowdown): number {
-  const least = isWork ? PROBES_WANTED.forWork : PROBES_WANTED.forWait
+  const least = isWork ? clamp(probesPerS * FOR_WORK.durationS, FOR_WORK.probes) : PROBES_FOR_WAIT
   const wanted = Math.max(least, TYPICAL.samples / (delayS * FREQUENCY_HZ))
   return clamp((1000 * wanted) / probesPerS, TYPICAL.ms)
 }
