@@ -2,7 +2,7 @@
  * Explains a change in the median RTT by time. The untimed trials have the stacks of each side's typical round trips, and the cause is
  * the site that takes longer in the candidate's.
  */
-import { mean, sum, variance } from 'simple-statistics'
+import { mean, median, sum, variance } from 'simple-statistics'
 import { isChange } from '../../judgement/rule.ts'
 import { activityOfFrame, WAITS } from '../../profiles/metrics/activities.ts'
 import { ownTestAmong } from '../../profiles/round-trips/slow-sites.ts'
@@ -31,6 +31,8 @@ const PROBES_MIN = 5
 const WARM_FACTOR_MAX = 5
 /** In standard errors, and as a share of the site's time in the base. Two clusters of one program can differ by a tenth. */
 const GROWTH_MIN = { errors: 3, share: 0.15 }
+/** The probes are typical ones. Samples that add up to so much more than the median include a stall of the profiler. */
+const STALL = { minS: 0.01, factor: 3 }
 
 /** Candidate − base. Undefined unless the median RTT has changed. */
 export function rttChangeS({ metrics = [] }: Pick<Comparison, 'metrics'>): number | undefined {
@@ -48,7 +50,8 @@ export function rttCauseOf(explanation: Explanation, delayS: number): Comparison
   const isAuthors = ownTestAmong(frames)
   const isOwnFrame = (frame: Frame): boolean => isOwn(frame) || isAuthors(frame)
   const sideOf = (probes: readonly ProbeActivity[]): Side => {
-    const times = probes.map((one) => timesOfProbe(one, { ...explanation, frames }) as Time[])
+    const all = probes.map((one) => timesOfProbe(one, { ...explanation, frames }) as Time[])
+    const times = withoutStalls(all)
     return { times, sites: times.map((one) => timesBySite(one, isOwnFrame)) }
   }
   const [before, after] = [sideOf(base), sideOf(candidate)]
@@ -105,6 +108,12 @@ function incidentalTest(
       (isOwnFrame(frame) ? callees.has(innermostOf(time)) : !isScheduling(time.stack))
     return meanS(after, counts) - meanS(before, counts) < timeS / 2
   }
+}
+
+function withoutStalls(probes: readonly Time[][]): Time[][] {
+  const totalOf = (times: readonly Time[]): number => sum(times.map(({ timeS }) => timeS))
+  const limitS = Math.max(STALL.minS, STALL.factor * median(probes.map(totalOf)))
+  return probes.filter((times) => totalOf(times) <= limitS)
 }
 
 function meanS({ times }: Side, counts: (time: Time) => boolean): number {

@@ -96,3 +96,14 @@ for (const [name, base, candidate, cause] of [
 test('four probes name no cause', () => {
   assert.equal(causeOf([], [`peer waits 1 ${FLUSH}`], 4), undefined)
 })
+
+test('one sample that spans a stall of the profiler does not hide new work', () => {
+  const frames = [{ name: 'audit', file: '', layer: 'own' }]
+  const probeOf = (ms) => [{ member: 'peer', activity: 'works', samples: [[0, 1, ms / 1000]] }]
+  const typicalProbes = {
+    base: Array(20).fill([]),
+    candidate: [...Array(19).fill(probeOf(2)), probeOf(140)],
+  }
+  const cause = rttCauseOf({ frames, stacks: [[0]], typicalProbes }, 2e-3)
+  assert.equal(cause?.site.function, 'audit')
+})
