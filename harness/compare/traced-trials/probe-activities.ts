@@ -8,7 +8,7 @@ import { lengthOf } from '../../../analysis/metrics/latency/cause-observations.t
 import type { ProbeActivity, TracedProbes } from '../../../analysis/records/explanation.ts'
 import type { Tail } from '../../../analysis/records/tail.ts'
 import type { RoundTrip } from '../../../analysis/round-trips/legs.ts'
-import type { StackTime } from '../../../analysis/round-trips/trip-stacks.ts'
+import type { StackTime, TracedTrip } from '../../../analysis/round-trips/trip-stacks.ts'
 import { nearestToMedian } from '../../../analysis/round-trips/typical.ts'
 import { clamp } from '../../../analysis/statistics/clamp.ts'
 import { confineToOneCore } from '../../machine/bystanders.ts'
@@ -34,6 +34,7 @@ const TYPICAL = { samples: 100, max: 1000, ms: { min: 1500, max: 15_000 }, share
 const PROBES_FOR_WAIT = 80
 /** Work gets the probes of this time, within these numbers. Fewer than the most may not show which threads form a pool. */
 const FOR_WORK = { durationS: 4.5, probes: { min: 6, max: 18 } }
+const SAMPLED_SHARE_MIN = 0.25
 const RECENT_MS = 4000
 /** Members that use this share of all cores would make the reading of their samples take minutes. */
 const BUSY_SHARE = 0.5
@@ -92,10 +93,25 @@ export async function traceTypicalProbes(
   return traced.map(({ count, trips }) => ({
     count,
     slow: [],
-    ordinary: trips
-      .filter(({ steps }) => steps.length > 0)
-      .map(({ times }) => activityIn(times.filter(isOwn), session.table)),
+    ordinary: withSampledWaits(
+      trips.filter(({ steps }) => steps.length > 0),
+      slowdown.delayS,
+    ).map(({ times }) => activityIn(times.filter(isOwn), session.table)),
   }))
+}
+
+/**
+ * A profiler that samples waits by the clock misses some, whose probes would count as not delayed. If it has missed nearly all, the
+ * wait has no stack, and the probes are kept for their work.
+ */
+export function withSampledWaits(
+  trips: readonly TracedTrip[],
+  delayS: number,
+): readonly TracedTrip[] {
+  const isMissed = ({ activity, stack, timeS }: StackTime): boolean =>
+    activity === 'waits' && stack.length === 0 && timeS > delayS / 2
+  const sampled = trips.filter(({ times }) => !times.some(isMissed))
+  return sampled.length >= SAMPLED_SHARE_MIN * trips.length ? sampled : trips
 }
 
 async function trace(

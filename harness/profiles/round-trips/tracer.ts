@@ -73,6 +73,8 @@ export type Trace = {
 
 export const FREQUENCY_HZ = 9973
 const TRIPS_MAX = 3000
+/** Of each cluster. */
+const TEACHING_TRIPS = 64
 /** Of all clusters together. A second of it gives a hundred samples of 20 µs of work. */
 const PINGS_PER_S = 500
 
@@ -134,6 +136,10 @@ export async function traceRoundTrips(
 
   const { choose = (trips) => trips.slice(-TRIPS_MAX) } = options
   const divider = new Divider(withoutThreads(switches.log, ofProfiler), options.earlier)
+  // Otherwise the first round trips of each member would be divided before its workers are known.
+  if (options.earlier === undefined)
+    for (const trip of found.flatMap((trips) => trips.slice(0, TEACHING_TRIPS)))
+      divider.divide(trip)
   const asked = found.map((trips) => ({
     count: trips.length,
     reads: choose(trips).map((trip) => stacks.ask(trip, divider.divide(trip)?.steps ?? [])),
