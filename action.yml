@@ -9,7 +9,7 @@ inputs:
   compare:
     description: >-
       Arguments of `swimbench compare`. If they begin with a flag, the sides are `{base} HEAD`. A regression fails the job,
-      and `--fail-on any-regression` adds the smaller changes that a section of `--all` allows. An empty string skips it.
+      and so do sides that could not be measured. An empty string skips it.
     default: '{base} HEAD --all'
   working-directory:
     description: The folder in which the commands run.

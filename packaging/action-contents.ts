@@ -2,6 +2,8 @@
  * Fetches what the checkouts of the compared commits need: the files that a partial clone lacks, Git LFS files, and the
  * commits of submodules. Only the step that does this has the token. The next one runs the pull request's code.
  */
+
+import { submodulesOf } from '../harness/building/checkout/submodules.ts'
 import {
   askGit,
   FETCH_TIMEOUT_MS,
@@ -13,7 +15,6 @@ import {
   type Variables,
 } from '../harness/machine/git.ts'
 import { settingVariables } from '../harness/machine/git-variables.ts'
-import { submodulesOf } from '../harness/measurements/building/submodules.ts'
 
 const { GITHUB_SERVER_URL, SWIMBENCH_TOKEN } = process.env
 /** This many ids fit on any command line. */

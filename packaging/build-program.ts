@@ -6,7 +6,6 @@ import {
   linkSync,
   mkdirSync,
   readdirSync,
-  rmSync,
   writeFileSync,
 } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
@@ -26,7 +25,6 @@ type Options = {
 }
 
 const MODULE = /^(?:agent|analysis|harness|packaging\/fallbacks)\/.*\.ts$/
-const EMBEDDED_SCRIPTS = 'analysis/compat/d7fabc1/page-scripts.js'
 
 export const isModule = (path: string): boolean => MODULE.test(path)
 
@@ -73,14 +71,6 @@ export async function buildProgram(
 /** The installed package has no esbuild, so it reads finished bundles. */
 function writePageScripts(out: string): void {
   for (const name of PAGES) writeFileSync(join(out, pageBundle(name)), pageScript(name))
-  const scripts = {
-    reportScript: pageScript('report-page'),
-    flameGraphScript: pageScript('flame-graph-page'),
-  }
-  const path = join(out, EMBEDDED_SCRIPTS)
-  // The file may be shared with another build.
-  rmSync(path)
-  writeFileSync(path, `export const PAGE_SCRIPTS = ${JSON.stringify(scripts)}\n`)
 }
 
 function filesBelow(build: string, folder: string): string[] {

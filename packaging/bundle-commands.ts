@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
 import { build, type Plugin, transform } from 'esbuild'
+import { SMALL_LIBRARIES } from '../harness/machine/own-build/sources.ts'
 
 /** The commands of each bundle. Those that share most of their modules share one. harness/cli/main.ts has the same list. */
 const COMMANDS = { explain: ['explain'], run: ['run', 'compare', 'bisect', 'report'] }
@@ -31,6 +32,9 @@ function keepIdentities(out: string): Plugin {
         return isShared ? { path: fromBundle(module), external: true } : undefined
       })
       onResolve({ filter: /^@oclif\/core$/ }, () => ({ path: join(out, OCLIF) }))
+      onResolve({ filter: SMALL_LIBRARIES }, ({ path }) => ({
+        path: join(out, 'node_modules', path, 'index.mjs'),
+      }))
       // A module finds entry points and assets relative to its own file, so it keeps its location.
       onLoad({ filter: /\.m?js$/, namespace: 'file' }, async ({ path }) => {
         const source = readFileSync(path)

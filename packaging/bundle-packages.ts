@@ -1,16 +1,17 @@
 /**
  * Bundles the parts of some packages that swimbench imports into dist/node_modules, where Node finds
- * them before any installed copy. OpenTelemetry and echarts are bundled for their size, and oclif
- * and zod because their many files are slow to load. Only zod is also installed, for its types.
+ * them before any installed copy. OpenTelemetry and echarts are bundled for their size, and the
+ * others because their many files are slow to load. Only zod is also installed, for its types.
  */
 import { cpSync, existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { join } from 'node:path'
 import { type BuildOptions, build, type Plugin } from 'esbuild'
+import { SMALL_LIBRARIES } from '../harness/machine/own-build/sources.ts'
 import { ROOT } from './compile.ts'
 import { readPatches } from './patches.ts'
 
-const BUNDLED = /^(?:@opentelemetry\/|@oclif\/core$|zod$)/
+const BUNDLED = new RegExp(`^(?:@opentelemetry/|@oclif/core$|zod$)|${SMALL_LIBRARIES.source}`)
 /** A bundle of its own, so that only the gRPC exporter pays for loading it. */
 const GRPC = '@grpc/grpc-js'
 const AUTOCOMPLETE = '@oclif/plugin-autocomplete'
@@ -21,7 +22,8 @@ const REQUIRE = 'const require=process.getBuiltinModule("module").createRequire(
 /** oclif and zod store state on globalThis, which belongs to the library's host program. */
 const PRIVATE_GLOBALS = 'const globalThis=Object.create(global);'
 
-const IMPORT = /^import (?:\{([^}]*)\}|.*) from ['"]([^'"]+)['"]|\bimport\(['"]([^'"]+)['"]\)/gm
+const IMPORT =
+  /^import (?:\{([^}]*)\}|(\w+)|.*) from ['"]([^'"]+)['"]|\bimport\(['"]([^'"]+)['"]\)/gm
 const PACKAGE_NAME = /^(?:@[^/]+\/)?[^/]+/
 
 const OPTIONS = {
@@ -86,7 +88,7 @@ export async function bundleImports(imports: Imports, out: string) {
         splitting: true,
         chunkNames: `${scope}/chunks/[hash]`,
         external: [GRPC],
-        banner: { js: scope === '@opentelemetry' ? REQUIRE : REQUIRE + PRIVATE_GLOBALS },
+        banner: { js: scope === '@oclif' || scope === 'zod' ? REQUIRE + PRIVATE_GLOBALS : REQUIRE },
         define: { __dirname: 'import.meta.dirname' },
         plugins: [entryModules(imports), patches.plugin, requireBuiltins],
       }),
@@ -105,9 +107,10 @@ export function importsIn(out: string, modules: readonly string[]): Imports {
   const paths = modules.toSorted().map((module) => join(out, module))
   const code = paths.filter(existsSync).map((path) => readFileSync(path, 'utf8'))
   const imports = new Map<string, Set<string>>()
-  for (const [, list = '*', from, dynamic] of code.join('\n').matchAll(IMPORT)) {
+  for (const [, named = '*', local, from, dynamic] of code.join('\n').matchAll(IMPORT)) {
     const specifier = from ?? dynamic ?? ''
     if (!BUNDLED.test(specifier)) continue
+    const list = local === undefined ? named : 'default'
     const names = list.split(',').flatMap((entry) => /\S+/.exec(entry)?.[0] ?? [])
     imports.set(specifier, new Set([...(imports.get(specifier) ?? []), ...names]))
   }

@@ -22,23 +22,6 @@ const ANSWER_MS_MAX = 1000
 /** A stall of the machine can cost an answer, so only this many misses in a row mean that there is no echo. */
 const MISSES_MAX = 4
 
-/** Synchronously times `count` round trips from `host` to the echo server at `to`. Throws if it does not respond. */
-export function probeBareRtt(
-  host: string,
-  to: string,
-  gapMs: number,
-  count: number,
-  isRealtime = false,
-): Opened<BareProbes> {
-  const opened = openBareProber(host, to, isRealtime)
-  if (!opened.ok) return opened
-  try {
-    return { ok: true, value: opened.value.probe(gapMs, count) }
-  } finally {
-    opened.value.close()
-  }
-}
-
 export type BareProber = { probe(gapMs: number, count: number): BareProbes; close(): void }
 
 /** Returns a prober that has been warmed up. Throws if the echo server at `to` does not respond. */

@@ -1,6 +1,8 @@
 /** Parses the command line of an agent process. Invalid arguments are returned as an error message. */
+
 import { readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js'
 import type { ProtocolConfig } from '../protocol/config.ts'
 import { METADATA_BYTES_MAX } from '../protocol/message.ts'
 import { metadataBytes } from '../protocol/metadata.ts'
@@ -19,7 +21,7 @@ const DEFAULT_CLUSTER = 'swimbench'
  * per second, that cost more than the protocol itself. The price is that a killed agent loses up to five seconds of
  * probe cycles, so a caller that kills one on purpose requests a `report` first.
  * To check: set both intervals of REPORTS in harness/run/start-members.ts to 1000, then
- * `npm run bench:rtt -- --part idle` ("CPU per cycle").
+ * `npm run bench -- rtt --part idle` ("CPU per cycle").
  */
 const REPORT_MS = 5000
 const REPORT_MS_MIN = 100
@@ -129,7 +131,7 @@ function parseOrThrow(args: readonly string[], environment: Environment): Comman
 function readSecret(path: string): string {
   let secret: string
   try {
-    secret = decode(readFileSync(path)).trim()
+    secret = legacyHookDecode(readFileSync(path)).trim()
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code ?? 'UNKNOWN'
     throw new UsageProblem(`--key-file ${path} cannot be read (${code}); ${KEY_ADVICE}`)
@@ -137,12 +139,6 @@ function readSecret(path: string): string {
   if (KEY_CHARS_MIN <= secret.length && secret.length <= KEY_CHARS_MAX) return secret
   const size = `${secret.length} characters, but a key needs ${KEY_CHARS_MIN} to ${KEY_CHARS_MAX}`
   throw new UsageProblem(`--key-file ${path} has ${size}; ${KEY_ADVICE}`)
-}
-
-/** Windows PowerShell saves text as UTF-16 with a byte order mark. */
-function decode(bytes: Buffer): string {
-  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)]
-  return encoding === undefined ? bytes.toString() : new TextDecoder(encoding).decode(bytes)
 }
 
 function reportInterval(text: string | undefined): number {

@@ -30,7 +30,7 @@ const SMALL_FOOTPRINT_INTERVAL_MS_MIN = 500
 
 /**
  * When many agents in one process join, V8 grows its heap for the garbage and never shrinks it.
- * To check: `npm run bench:rtt -- --part many`, with and without the flag.
+ * To check: `npm run bench -- rtt --part many`, with and without the flag.
  */
 const MANY_AGENTS = ['--max-semi-space-size=8']
 

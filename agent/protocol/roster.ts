@@ -5,42 +5,24 @@
 import { asUpdate, type Member, newMember } from './member.ts'
 import type { Address, MemberUpdate } from './message.ts'
 
-type RosterMember = Member & {
-  /** @deprecated Use `isVerified`. */
-  readonly hasSpoken: boolean
-  /** @deprecated Use `unverifiedSends`. */
-  readonly unheard: number
-  /** @deprecated Use `probeIndex`. */
-  readonly probeTurn: number
-  /** @deprecated Use `gossipIndex`. */
-  readonly newsTurn: number
-}
-
-function rosterMember(address: Address): RosterMember {
+function rosterMember(address: Address): Member {
   const member = {
     ...newMember({ member: address, status: 'alive', incarnation: 0 }),
     isVerified: true,
   }
-  // These are not enumerable, so a copy that the protocol changes does not carry stale values.
-  Object.defineProperties(member, {
-    hasSpoken: { value: member.isVerified },
-    unheard: { value: member.unverifiedSends },
-    probeTurn: { value: member.probeIndex },
-    newsTurn: { value: member.gossipIndex },
-  })
-  return Object.freeze(member as RosterMember)
+  return Object.freeze(member)
 }
 
 export class Roster {
-  readonly members: readonly RosterMember[]
-  readonly #byAddress: ReadonlyMap<Address, RosterMember>
+  readonly members: readonly Member[]
+  readonly #byAddress: ReadonlyMap<Address, Member>
 
   constructor(addresses: readonly Address[]) {
     this.members = addresses.map(rosterMember)
     this.#byAddress = new Map(this.members.map((member) => [member.address, member]))
   }
 
-  get(address: Address): RosterMember | undefined {
+  get(address: Address): Member | undefined {
     return this.#byAddress.get(address)
   }
 }

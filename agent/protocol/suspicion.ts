@@ -53,16 +53,6 @@ export class Suspicion {
     return this.reports.some(({ by }) => by === reporter)
   }
 
-  /** @deprecated Use `reporter`. */
-  get accuser(): Address {
-    return this.reporter
-  }
-
-  /** @deprecated Use `hasReporter`. */
-  isOf(reporter: Address | undefined): boolean {
-    return this.hasReporter(reporter)
-  }
-
   /** Adds a report from a member that has not reported this suspicion before. */
   confirm(report: SuspicionReport): void {
     this.reports.push(report)

@@ -5,7 +5,7 @@
  * Every member receives several updates about each newcomer, and each newcomer receives the whole member list. When
  * hundreds joined at once, their thread answered no pings for seconds and the cluster suspected them all. A larger
  * receive buffer made this worse, because pings then queued behind the updates.
- * To check: `npm run bench:rtt -- --part many` starts a thousand agents and counts false positives.
+ * To check: `npm run bench -- rtt --part many` starts a thousand agents and counts false positives.
  */
 import { availableParallelism } from 'node:os'
 import type { Driver } from './driver.ts'

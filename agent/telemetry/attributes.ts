@@ -63,8 +63,6 @@ export const METRIC_NAMES = {
   io: 'swim.io',
   members: 'swim.members',
   localHealth: 'swim.local_health',
-  /** The same score. Prometheus calls it `swim_local_health_ratio`, as it called the one above until 0.7.0. */
-  formerLocalHealth: 'swim.local_health.ratio',
   disseminationQueue: 'swim.dissemination.queue',
   telemetryDropped: 'swim.telemetry.dropped',
   accusations: 'swim.accusations',

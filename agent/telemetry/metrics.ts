@@ -59,10 +59,6 @@ export class Metrics {
       description:
         "Lifeguard's local health score: 0 is healthy, and higher values slow the probes",
     })
-    const formerHealth = meter.createObservableGauge(METRIC_NAMES.formerLocalHealth, {
-      unit: '1',
-      description: 'The local health score, under its former name in Prometheus',
-    })
     const queue = meter.createObservableGauge(METRIC_NAMES.disseminationQueue, {
       unit: '{update}',
       description: 'Membership updates that are still to be gossiped',
@@ -90,14 +86,13 @@ export class Metrics {
             result.observe(members, count, { ...base, [ATTRIBUTES.memberState]: state })
           }
           result.observe(health, totals.localHealth, base)
-          result.observe(formerHealth, totals.localHealth, base)
           result.observe(queue, totals.newsQueued, base)
         }
         const { spansDropped, eventsDropped } = telemetryTotals()
         result.observe(dropped, spansDropped, { [ATTRIBUTES.dropped]: 'spans' })
         result.observe(dropped, eventsDropped, { [ATTRIBUTES.dropped]: 'events' })
       },
-      [messages, io, members, health, formerHealth, queue, dropped],
+      [messages, io, members, health, queue, dropped],
     )
   }
 

@@ -3,6 +3,7 @@
  * wait for a name lookup. The text form is canonical (RFC 5952 for IPv6): equal addresses are equal strings.
  */
 import { isIPv4 } from 'node:net'
+import ipaddr from 'ipaddr.js'
 import type { Address } from '../protocol/message.ts'
 
 export type ParsedAddress = {
@@ -43,7 +44,11 @@ export function addressBytes(address: Address): Uint8Array | undefined {
   if (writeIpv4(address, ipv4, 0)) return ipv4
   const parsed = parseAddress(address)
   if (parsed === undefined) return undefined
-  return Uint8Array.of(...ipv6Bytes(parsed.host), parsed.port >> 8, parsed.port & 0xff)
+  return Uint8Array.of(
+    ...ipaddr.parse(parsed.host).toByteArray(),
+    parsed.port >> 8,
+    parsed.port & 0xff,
+  )
 }
 
 /**
@@ -93,17 +98,7 @@ function canonicalIpv6(text: string): string | undefined {
   return URL.parse(`http://[${text}]`)?.hostname.slice(1, -1)
 }
 
-/** `host` is in the canonical form, so it has only hexadecimal groups and at most one `::`. */
-function ipv6Bytes(host: string): number[] {
-  const [head = [], tail = []] = host.split('::').map((half) => half.match(/\w+/g) ?? [])
-  const zeros = new Array<string>(8 - head.length - tail.length).fill('0')
-  const groups = [...head, ...zeros, ...tail].map((group) => Number.parseInt(group, 16))
-  return groups.flatMap((group) => [group >> 8, group & 0xff])
-}
-
 /** The canonical text of four or sixteen bytes. */
 export function hostText(bytes: Uint8Array): string {
-  if (bytes.length === 4) return bytes.join('.')
-  const hex = Buffer.from(bytes).toString('hex')
-  return canonicalIpv6(hex.replace(/.{4}(?!$)/g, '$&:')) ?? ''
+  return ipaddr.fromByteArray([...bytes]).toString()
 }

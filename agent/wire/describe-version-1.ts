@@ -23,14 +23,14 @@ const DEFAULT_CLUSTER = 'swimbench'
 const CANDIDATES_MAX = 1024
 
 /**
- * Version 1 has no magic number, so a datagram is recognized by the seed of its checksum: the seed must belong to a
- * known cluster name, or also appear in a different datagram. A truncated datagram cannot be verified. It is decoded
- * only if `clusters` are given or an earlier datagram was recognized.
+ * Version 1 has no magic number, so a datagram is recognized by the seed of its checksum: the seed must belong to the
+ * default cluster name, or also appear in a different datagram. A truncated datagram cannot be verified. It is decoded
+ * only if an earlier datagram was recognized.
  */
-export function version1Describer(clusters: readonly string[] = []): Describer {
-  const seeds = new Set([DEFAULT_CLUSTER, ...clusters].map(seedOfName))
+export function version1Describer(): Describer {
+  const seeds = new Set([seedOfName(DEFAULT_CLUSTER)])
   const firstChecksums = new Map<number, number>()
-  let expectsVersion1 = clusters.length > 0
+  let expectsVersion1 = false
   return (bytes, sizeBytes = bytes.length) => {
     const head = bytes[0] ?? 0
     if (bytes.length < HEADER_BYTES || head >> 5 !== 1) return undefined

@@ -91,12 +91,7 @@ function isUnchanged({ changes, tail, warnings = [] }: Bisection): boolean {
 }
 
 /** A step in a few words: `bad, +12.3 % (+8.1 … +16.7 %), 6 blocks, confidence 99.8 %`. */
-export function stepText(step: BisectionStep): Text {
-  return stepTextIn(step, undefined)
-}
-
-/** `stepText` for a bisection whose changes may be differences in a unit. */
-export function stepTextIn(step: BisectionStep, unit: Bisection['unit']): Text {
+export function stepText(step: BisectionStep, unit: Bisection['unit']): Text {
   const { verdict, blocks, confidence, reason, sameAs } = step
   if (sameAs !== undefined)
     return step.caseRuns ? sameProgramText(sameAs) : `${verdict}, ${sameProgramText(sameAs)}`

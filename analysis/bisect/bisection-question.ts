@@ -4,12 +4,15 @@ import type { Question } from '../judgement/decide.ts'
 import { isAmbiguous } from '../judgement/failures/failure.ts'
 import type { Bisection, BisectionStep } from '../records/bisection.ts'
 import { evidenceFor } from '../records/evidence.ts'
+import { EXIT_CODES } from '../records/exit-codes.ts'
 import { denying } from '../records/findings/finding.ts'
 
 export function bisectionQuestion(bisection: Bisection): Question {
   const { outcome, culprit } = bisection
-  if (outcome !== 'found')
-    return { evidence: [], findings: [outcome === 'interrupted' ? 'stopped' : 'no-culprit'] }
+  if (outcome !== 'found') {
+    const none = outcome === 'interrupted' ? EXIT_CODES.interrupted : EXIT_CODES.inconclusive
+    return { evidence: [], exitCodes: () => ({ none }) }
+  }
   const isDoubtful = isOnlyProbable(bisection) || stepWithOtherFailure(bisection) !== undefined
   return {
     evidence: [evidenceFor('a culprit', !!culprit)],

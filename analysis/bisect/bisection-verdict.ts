@@ -45,9 +45,6 @@ const NO_STACK_NOTE =
 const UNFINISHED_NOTE =
   'Some costs are unfinished, so the commits may differ only in when they do the work.'
 
-const UNJUDGED_NOTE =
-  'A commit that seems good may be slower, because fewer of its requests could be paired with replies than those of GOOD. Compare the two commits to see which.'
-
 /** What the search follows, in words. */
 type SoughtChange = {
   /** `rtt.p50 rose by 20 %` */
@@ -103,12 +100,7 @@ export function decideBisection(bisection: Bisection): Decision {
   const others = denying(bisection.warnings, 'bisect').filter(
     ({ code }) => code !== 'cost-unfinished',
   )
-  if (isOver)
-    sentences.push(
-      ...others.map(({ code, message }) =>
-        code === 'requests-unjudged' ? UNJUDGED_NOTE : `${asSentence(message)}.`,
-      ),
-    )
+  if (isOver) sentences.push(...others.map(({ message }) => `${asSentence(message)}.`))
   const doubtful = outcome === 'found' ? stepWithOtherFailure(bisection) : undefined
   if (doubtful) sentences.push(otherFailureText(doubtful))
   return decide(bisectionQuestion(bisection), presentOf(sentences).join(' '))

@@ -6,7 +6,6 @@ import { BISECTION_ALPHA } from './decide.ts'
 import { CommitGraph, GOOD } from './graph.ts'
 import { type Location, locate } from './locate.ts'
 import { culpritProbabilities } from './posterior.ts'
-import type { Standing } from './search.ts'
 
 /** The model does not justify more. */
 const CONFIDENCE_MAX = 0.999
@@ -27,16 +26,6 @@ export function halve(search: Search): Location {
   const { commits, steps, reverts, sought } = search
   const followsLastChange = reverts !== undefined || sought?.some(isAmbiguous) === true
   return locate(new CommitGraph(search), commits.at(-1)?.sha ?? GOOD, steps, followsLastChange)
-}
-
-/** `locationOf` as positions in `commits`, which count from 1. It cannot name one of `bases` as the next commit. */
-export function standingOf(search: Pick<Bisection, 'commits' | 'steps'>): Standing {
-  const { next, stepsLeft, suspects } = locationOf(search)
-  const positionOf = (sha: string | undefined): number =>
-    1 + search.commits.findIndex((commit) => commit.sha === sha)
-  const positions = suspects.map(positionOf)
-  const [good, bad] = [Math.min(...positions) - 1, Math.max(...positions)]
-  return { good, bad, next: positionOf(next) || undefined, stepsLeft }
 }
 
 /** The outcome of a bisection; `interrupted` if its steps are incomplete. */

@@ -62,25 +62,9 @@ export function failuresToFollow(
   return dominant.length > 0 ? dominant : gains
 }
 
-/**
- * What a stored signature means today. One of 0.6.0 may cover several bugs that now have their own, and only that of
- * the failing end may be followed. Empty if neither end shows it.
- */
-export function failuresNamed(
-  stored: string,
-  good: readonly SearchedRun[],
-  bad: readonly SearchedRun[],
-): StoredFailure[] {
-  const [ofBad = [], ofGood = []] = [bad, good].map((runs) =>
-    distinct(runs.flatMap(({ shown }) => shown.filter((one) => answersTo(one, stored)))),
-  )
-  const added = ofBad.filter(({ signature }) => !ofGood.some((one) => one.signature === signature))
-  return [added, ofBad, ofGood].find((failures) => failures.length > 0) ?? []
-}
-
-/** For a search that follows today's signatures. What 0.6.0 called another bug may be equal to one of those. */
-export function withoutFormerNames<Run extends SearchedRun>(run: Run): Run {
-  return { ...run, shown: run.shown.map(({ formerSignatures: _, ...failure }) => failure) }
+/** The failures of the ends that a schedule's signature means. Empty if neither end shows it. */
+export function failuresNamed(stored: string, runs: readonly SearchedRun[]): StoredFailure[] {
+  return distinct(runs.flatMap(({ shown }) => shown.filter((one) => answersTo(one, stored))))
 }
 
 function distinct(failures: readonly StoredFailure[]): StoredFailure[] {

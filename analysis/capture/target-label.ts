@@ -7,7 +7,8 @@ export function targetLabel({ address, pid, cluster }: CaptureRecord['target']):
   if (cluster === undefined) return name
   const { nodes, peers, subject = 'swimbench', version, settings } = cluster
   const isBuiltIn = subject === 'swimbench'
-  const member = isBuiltIn ? name : `${[subject, version ?? []].flat().join(' ')} on ${name}`
+  const program = isBuiltIn ? 'the built-in agent' : [subject, version ?? []].flat().join(' ')
+  const member = `${program} on ${name}`
   if (nodes === 1 && peers === undefined) return `${member} (no peers)`
   const [kind, intervalMs] =
     cluster.probeIntervalMs === undefined

@@ -8,7 +8,7 @@ import type { Evidence } from '../records/evidence.ts'
 import { evidenceFor, usableRun } from '../records/evidence.ts'
 import { EXIT_CODES } from '../records/exit-codes.ts'
 import type { FailedRun, StoredFailure } from '../records/failures.ts'
-import { denying } from '../records/findings/finding.ts'
+import { denying, kindOf } from '../records/findings/finding.ts'
 import {
   type Attribution,
   type CaseResult,
@@ -43,21 +43,27 @@ export function decideCheck(check: CheckResult): CheckDecision {
   const [first] = failed
   const exit = exits.find(({ run }) => first?.reason === 'exited' && isRunOf(run, first))
   const findings: Question['findings'] = [
-    interrupted && 'stopped',
     overall === 'failed' && 'case-failed',
-    overall === 'inconclusive' && 'case-undecided',
+    (interrupted || overall === 'inconclusive') && 'case-undecided',
     doubt !== undefined && 'unclear-failure',
   ]
-  // A check is always a gate.
   const evidence = evidenceOfCheck(check)
-  const decision = decide({ evidence, findings, gates: ['check'] })
+  const decision = decide({ evidence, findings })
   const headline = (): string => {
     if (decision.mark === 'good') return successText(check)
     if (first !== undefined)
       return `${failureText(failed, exit, against?.name)}; ${repeatStep(first)}`
     return openText(check, { doubt, undecided, evidence })
   }
-  const exitCode = decision.exitCodes.check
+  const lacksRun = evidence.some(({ isEssential, isPresent }) => isEssential && !isPresent)
+  const ofCases =
+    overall === 'inconclusive' || hasGap(check) ? EXIT_CODES.inconclusive : EXIT_CODES.passed
+  const ofMark = {
+    good: EXIT_CODES.passed,
+    attention: lacksRun ? EXIT_CODES.error : ofCases,
+    bad: EXIT_CODES.failed,
+  }
+  const exitCode = interrupted ? EXIT_CODES.interrupted : ofMark[decision.mark]
   const ofAttention = exitCode === EXIT_CODES.passed ? 'unproven' : 'inconclusive'
   return {
     outcome: ({ good: 'passed', attention: ofAttention, bad: 'failed' } as const)[decision.mark],
@@ -231,6 +237,20 @@ export function standingOf({
   if (against?.status === 'known' || against?.status === 'flaky') return 'not-guaranteed'
   if (against?.status === 'new') return 'failed'
   return against?.status === 'inconclusive' ? 'inconclusive' : result
+}
+
+/**
+ * Whether nothing was shown, or something went wrong that leaves the check undecided. A flaky failure, or a change that the cases do not reach, only
+ * denies the ✓, as in an inconclusive comparison.
+ */
+function hasGap(check: CheckResult): boolean {
+  const { cases } = check
+  return (
+    cases.every(({ result, against }) => result !== 'passed' && against === undefined) ||
+    cases.some(({ random }) => random?.caveat) ||
+    unexplainedExit(check) !== undefined ||
+    denying(check.warnings, 'check').some(({ code }) => kindOf(code) !== 'change-not-built')
+  )
 }
 
 /** Why a check without a failed case still has no ✓. */

@@ -259,7 +259,7 @@ function unfinished(record: RunRecord): Judgement {
 }
 
 /** Tells a failure from others. Members, deadlines and times are left out, because they differ between runs. */
-export function signatureOf(record: RunRecord, { reason, expected }: JudgedExpectation): string {
+function signatureOf(record: RunRecord, { reason, expected }: JudgedExpectation): string {
   const [exit] = record.exits ? exitsOf(record) : []
   return `${reason}: ${reason === 'exited' && exit ? exitSignature(exit) : lineSignature(expected.replace(/ (?:within|for) \d.*/, ''))}`
 }

@@ -117,13 +117,7 @@ export const recovered: Expectation = (history, period, { detectionS, repairS, s
     const [{ agent, member }] = flapping
     const observed = `${agent} kept flapping: it suspected or removed ${member} ${flapping.length} times in the last ${formatDurationShort(toS - fromS)} of the wait`
     const expected = `${goal.expected}, without flapping ${within}`
-    return {
-      ...verdict,
-      expected,
-      formerly: verdict.expected,
-      observed,
-      pairs: [{ agent, member }],
-    }
+    return { ...verdict, expected, observed, pairs: [{ agent, member }] }
   }
   const running = runningAt(history, period.fromS)
   const ignoringSuspicions: Goal = {
@@ -135,9 +129,7 @@ export const recovered: Expectation = (history, period, { detectionS, repairS, s
   }
   const spans = [...spansOf(history, fromS, toS, ignoringSuspicions)]
   const isOnlySuspicion = spans.every(({ wrong }) => wrong.length === 0)
-  return isOnlySuspicion
-    ? { ...verdict, expected: `${LASTING_SUSPICION} ${within}`, formerly: verdict.expected }
-    : verdict
+  return isOnlySuspicion ? { ...verdict, expected: `${LASTING_SUSPICION} ${within}` } : verdict
 }
 
 /** One entry for each time that a peer stopped being alive, in the view where that happened most often. */

@@ -166,7 +166,7 @@ const caseResult = judgement.extend({
 
 const caseNames = z.array(caseName).readonly()
 const decision = z.object({
-  /** `unproven`: nothing fails the check, but no case passed or a doubt remains. */
+  /** `unproven`: nothing fails the check, but a failure is flaky or the cases do not reach a change. */
   outcome: z.enum(['passed', 'unproven', 'inconclusive', 'failed']),
   exitCode: z.number(),
   /** The headline, and the crash report that supports it. */

@@ -27,8 +27,6 @@ export type ExpectationResult = {
   /** `pending`: the period is too short to decide. */
   readonly state: 'met' | 'violated' | 'pending'
   readonly expected: string
-  /** What 0.6.0 expected instead, if this is now told apart from that. Its signatures were made from that text. */
-  readonly formerly?: string
   readonly observed: string
   /** When it was decided. */
   readonly atS: number

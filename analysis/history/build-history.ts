@@ -24,6 +24,7 @@ import type { Quantity } from '../records/quantity.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import type { History, HistoryRun, HistorySeries, OtherGroup } from './history.ts'
 import { historyWarnings } from './history-warnings.ts'
+import { lastingChanges } from './overall.ts'
 import { isWithin, type Line, lineOf, type PointWithRuns, pointsOf, type Since } from './points.ts'
 import { findSteps } from './steps.ts'
 
@@ -106,7 +107,7 @@ export function buildHistory({
     seriesOf(points, { ...metric, title: titleFor(metric, nouns) }),
   )
   const order = line === undefined ? 'time' : 'commits'
-  return {
+  const history: History = {
     order,
     ...(rttAssumptions.length > 0 && { rttAssumptions }),
     circumstances: chosenGroup[0]?.circumstances ?? {},
@@ -122,6 +123,24 @@ export function buildHistory({
       ...(like === undefined ? newerLeftOut(chosenGroup, runsInRange, line) : []),
       ...historyWarnings({ order, points, series, offLine }),
     ],
+  }
+  return order === 'time' && points.every(({ point }) => point.sha)
+    ? withUnknownOrder(history)
+    : history
+}
+
+/** For commits that no repository here knows. A change among them is neither a gain nor a loss. */
+export function withUnknownOrder(history: History): History {
+  if (!history.series.some((one) => lastingChanges(one).length > 0)) return history
+  const unknown: Finding = {
+    code: 'order-unknown',
+    message: 'these commits are not in a repository here, so their order is unknown',
+    advice: `Run history in their repository${history.order === 'given' ? ', or add a column of dates' : ''}.`,
+  }
+  return {
+    ...history,
+    series: history.series.map((one) => ({ ...one, isDirectionUnknown: true })),
+    warnings: [unknown, ...history.warnings.filter(({ code }) => code !== 'ordered-by-time')],
   }
 }
 

@@ -26,7 +26,9 @@ export function historyQuestion(history: History): Question {
   const current = searched.filter(({ spreads }) => spreads.at(-1)?.runs)
   const needed = isSuite(history) && current.length > 0 ? current : searched
   const newest = points.at(-1)?.label
-  const isUnjudged = series.some((one) => one.isDirectionUnknown && lastingChanges(one).length > 0)
+  const isUnjudged =
+    !warnings.some(({ code }) => code === 'order-unknown') &&
+    series.some((one) => one.isDirectionUnknown && lastingChanges(one).length > 0)
   return {
     evidence: [
       ...needed.map(({ id, spreads }) =>

@@ -6,7 +6,7 @@ import { firstFew } from '../formatting/format.ts'
 import type { Decision } from '../records/decision.ts'
 import type { Evidence } from '../records/evidence.ts'
 import { EXIT_CODES } from '../records/exit-codes.ts'
-import { declarationOf, effectOf, type FindingCode, kindOf } from '../records/findings/finding.ts'
+import { effectOf, type FindingCode } from '../records/findings/finding.ts'
 
 /** A suite can lack hundreds of values. */
 const NAMES_MAX = 8
@@ -24,57 +24,40 @@ type Good = keyof Decided extends never ? 'good' : 'good' & Decided
 
 export type Mark = Good | 'attention' | 'bad'
 
-export type Question<Gate extends string = string> = {
+export type Question = {
   /** An empty list gets no ✓. */
   readonly evidence: readonly Evidence[]
-  /** What was found. The declaration of each kind gives its effect and its exit codes. */
+  /** What was found. The declaration of each kind gives its effect on the mark. */
   readonly findings?: readonly (FindingCode | false | undefined)[]
-  /** The values that `--fail-on` can have. */
-  readonly gates?: readonly Gate[]
+  /** The exit codes of a result without a ✓: under `none`, and under each value of `--fail-on`. The default is 0. */
+  readonly exitCodes?: (mark: 'attention' | 'bad') => Readonly<Record<string, number>>
 }
 
 export type Headline = { readonly tone: Mark; readonly text: string }
 
 const SYMBOLS = { good: '✓', attention: '!', bad: '✗' } as const
-/** The gate that every ✗ fails. */
-export const ANY_FAILURE = 'failure'
 
 /** `sentence` says what was found, and may claim success only for a good mark. The missing evidence is named after it. */
-export function decide<Gate extends string = never>(
-  { evidence, findings = [], gates = [] }: Question<Gate>,
+export function decide(
+  { evidence, findings = [], exitCodes }: Question,
   sentence: string | ((mark: Decision['mark']) => string) = '',
-): Decision & { readonly exitCodes: Record<Gate | 'none', number> } {
-  const codes = findings.flatMap((code) => (code && effectOf(code) !== 'none' ? code : []))
-  const isReplaced = codes.some((code) => declarationOf(code).replacesEvidence)
-  const missing = isReplaced ? [] : evidence.filter(({ isPresent }) => !isPresent)
-  const isProven = evidence.length > 0 && missing.length === 0 && codes.length === 0
-  const isBad = codes.some((code) => effectOf(code) === 'fail')
+): Decision {
+  const effects = findings.flatMap((code) => (code ? effectOf(code) : []))
+  const missing = evidence.filter(({ isPresent }) => !isPresent)
+  const isProven =
+    evidence.length > 0 && missing.length === 0 && effects.every((effect) => effect === 'none')
+  const isBad = effects.includes('fail')
   const mark = isProven ? 'good' : isBad ? 'bad' : 'attention'
   const text = typeof sentence === 'string' ? sentence : sentence(mark)
-  const exitCodeWith = (gate: Gate): number => {
-    const ofMark = gate === ANY_FAILURE && isBad ? EXIT_CODES.failed : EXIT_CODES.passed
-    const code = Math.max(ofMark, highestExitCode(codes, ['always', 'gated', gate]))
-    const isSettled = code === EXIT_CODES.failed || code === EXIT_CODES.interrupted
-    return !isSettled && missing.some(({ isEssential }) => isEssential) ? EXIT_CODES.error : code
-  }
+  const ofGates = Object.entries({ none: 0, ...exitCodes?.(isBad ? 'bad' : 'attention') })
   return {
     mark,
     // A failure explains by itself why the rest is missing.
     sentence: isBad ? text : withMissing(text, missing),
-    exitCodes: Object.fromEntries([
-      ['none', highestExitCode(codes, ['always'])],
-      ...gates.map((gate) => [gate, exitCodeWith(gate)]),
-    ]),
+    exitCodes: Object.fromEntries(
+      ofGates.map(([gate, code]) => [gate, isProven ? EXIT_CODES.passed : code]),
+    ),
   }
-}
-
-function highestExitCode(codes: readonly FindingCode[], keys: readonly string[]): number {
-  const all = codes.flatMap((code) => {
-    const { exitCodes, excusedBy = [] } = declarationOf(code)
-    const isExcused = codes.some((other) => excusedBy.includes(kindOf(other)))
-    return isExcused ? [] : keys.flatMap((key) => exitCodes?.[key] ?? [])
-  })
-  return Math.max(EXIT_CODES.passed, ...all)
 }
 
 /** The exit code under these `--fail-on` values: the highest that any of them gives. A ✓ passes them all. */

@@ -5,12 +5,14 @@ export const MARGINS = {
   usual: 0.05,
   /** Beside instructions, CPU time and resident memory only guard against what Valgrind does not see. */
   rough: 0.25,
-  /** Once the budget is spent, timings that rule out this much are “No regression” beside equal counts. It never ends them. */
+  /** A change in a timing that noise seldom explains. */
   timingBound: 0.15,
   /** One more slow probe in 400. Where they are common, a small shift of all RTTs adds more, so a share applies too. `--margin` does not. */
   slowProbes: { amount: 0.0025, share: 0.2 },
   /** The other kinds of request beside an inferred RTT, which have few samples in a run. */
   otherRequests: 0.15,
+  /** The difference in the share of requests that get their reply. `--margin` does not apply. */
+  replies: 0.01,
   /** The difference in the share of missed deliveries. `--margin` does not apply. */
   missedUpdates: 0.001,
 } as const
@@ -24,10 +26,7 @@ export const MARGIN_FACTORS = {
   drift: 4,
 } as const
 
-/**
- * The sections of `--all` fail `--fail-on regression` only beyond these, by metric or by counted measure. A smaller
- * regression is still a row, and fails `any-regression`.
- */
+/** The margins of the sections of `--all`, by metric or by counted measure. A smaller regression is still a row, and fails the gate. */
 export const SECTION_MARGINS: Readonly<Record<string, number>> = {
   'rtt.p99': 0.25,
   'detection.all': 0.2,

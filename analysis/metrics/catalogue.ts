@@ -10,7 +10,6 @@ import type { Distribution, RunRecord } from '../records/run-record.ts'
 import type { Updates } from '../records/updates.ts'
 import { isRolloutAlone, replacedIn } from './capacity/backlog.ts'
 import { memberCost, type Usage } from './capacity/member-cost.ts'
-import { capacityOf } from './capacity/pace.ts'
 import { type DetectionStages, detectionStages } from './detection/detection-stages.ts'
 import { healingsOf } from './detection/healings.ts'
 import { healthyDeaths, healthySuspicions } from './detection/healthy-members.ts'
@@ -299,7 +298,7 @@ export const CATALOGUE = catalogue([
     'capacityPerSecond',
     'replacements that gossip carries',
     'per-second',
-    ({ peers }) => capacityOf(peers),
+    ({ peers }) => peers?.capacityPerSecond,
     { better: 'higher' },
   ),
   peerMetric('load', 'load on gossip', 'share', ({ peers }) => peers?.gossipLoad),
@@ -314,13 +313,6 @@ export const CATALOGUE = catalogue([
   }),
   peerMetric('backlog', 'backlog after the last change', 'seconds', ({ peers }) =>
     typeof peers?.changedAtS === 'number' ? peers.backlogS : null,
-  ),
-  peerMetric(
-    'changesPerSecondMax',
-    'fastest pace of replacements',
-    'per-second',
-    ({ peers }) => capacityOf(peers),
-    { better: 'higher' },
   ),
   ...(['p50', 'p99', 'max'] as const).map((name) =>
     peerMetric(

@@ -48,9 +48,9 @@ export function findingsOfCommits(
 }
 
 export function findingsOfLastRun(
-  { build, variables, isNamedInChange }: Executed['unlikeRun'] = { variables: [] },
+  { build, variables, isNamedInChange, lacking = [] }: Executed['unlikeRun'] = { variables: [] },
 ): Finding[] {
-  const findings: Finding[] = []
+  const findings = findingsOfIgnored(lacking)
   if (build !== undefined) {
     findings.push({
       code: 'other-program',
@@ -66,6 +66,14 @@ export function findingsOfLastRun(
     })
   }
   return findings
+}
+
+export function findingsOfIgnored(paths: readonly string[]): Finding[] {
+  if (paths.length === 0) return []
+  const message = `the code refers to ${shortList(paths)}, which git ignores, and which a side lacks`
+  const advice =
+    'Stage it with git add --force, or move it out of the folder of a build. Large data needs a view: see swimbench doctor.'
+  return [{ code: 'ignored-input', message, advice }]
 }
 
 /** `a, b, c and 4 more` */

@@ -3,7 +3,7 @@
  * A threshold is missed if the metric was not measured or has too few samples.
  */
 
-import { currentName } from '../records/former-names.ts'
+import { spoils } from '../records/findings/finding.ts'
 import type { RunRecord, ThresholdResult } from '../records/run-record.ts'
 import type { Updates } from '../records/updates.ts'
 import { isBacklogShortened, isUnfinished } from './capacity/backlog.ts'
@@ -76,8 +76,7 @@ export function parseThreshold(text: string): ParsedThreshold {
   if (name === '') {
     return parseFailure(`${JSON.stringify(text)} is not a threshold such as rtt.p99<1ms`)
   }
-  const id = currentName(name)
-  const metric = METRICS.find((one) => one.id === id)
+  const metric = METRICS.find((one) => one.id === name)
   if (metric === undefined) {
     const known = METRICS.map(({ id }) => id)
     return { ok: false, problem: `unknown metric ${name}`, known, meant: name }
@@ -95,7 +94,7 @@ export function parseThreshold(text: string): ParsedThreshold {
   const limit = Number((Number(digits) * factor).toPrecision(15))
   if (!Number.isFinite(limit)) return parseFailure(`${text}: ${amount} is too large`)
   const { unit } = metric
-  return { ok: true, threshold: { text: text.trim(), metric: id, unit, operator, limit } }
+  return { ok: true, threshold: { text: text.trim(), metric: name, unit, operator, limit } }
 }
 
 /** A finished run, or the figures so far. */
@@ -132,6 +131,8 @@ function obstacleTo({ metric }: Threshold, record: Checked): string | undefined 
     return record.rttWithheld
   const implausible = isFrom(metric, 'rtt') && 'world' in record && implausibleRtt(record)
   if (implausible) return implausible
+  const doubt = 'warnings' in record && record.warnings.find((one) => spoils(one, metric))
+  if (doubt) return doubt.message
   if (metric.startsWith('peers.acks.') && areAcksDiscarded(record.peers?.acks))
     return 'most acks were not timed'
   if (isAmongUnanswered(metric, record))

@@ -18,8 +18,6 @@ export type RunPlan = {
   readonly crashS: number | undefined
   /** Whether the user can kill members interactively. */
   readonly isInteractive?: boolean
-  /** @deprecated Use `isInteractive`. */
-  readonly isPlayedWith?: boolean
   /** The run ends after this many crashes, regardless of its duration. */
   readonly crashes: number | undefined
   readonly bareRtt: boolean
@@ -34,10 +32,9 @@ export function findUndecidable(
   thresholds: readonly Threshold[],
   plan: RunPlan,
 ): Undecidable | undefined {
-  const isInteractive = plan.isInteractive ?? plan.isPlayedWith
   for (const { text, metric } of thresholds) {
     const problem = `${text} cannot be evaluated`
-    if (needs(metric, 'crashes') && plan.crashS === undefined && !isInteractive) {
+    if (needs(metric, 'crashes') && plan.crashS === undefined && !plan.isInteractive) {
       return {
         problem: `${problem}: no member crashes in this scenario`,
         advice: 'Add --scenario crash.',

@@ -19,7 +19,7 @@ import {
 } from '../formatting/format.ts'
 import { isBacklogShortened } from '../metrics/capacity/backlog.ts'
 import { type MemberCost, memberCost, type Usage } from '../metrics/capacity/member-cost.ts'
-import { capacityOf, isTooFast } from '../metrics/capacity/pace.ts'
+import { isTooFast } from '../metrics/capacity/pace.ts'
 import { fullRolloutText, loadPercent, mixText, rateText } from '../metrics/capacity/pace-text.ts'
 import { ackCauseText } from '../metrics/capacity/peers.ts'
 import type { Acks, BytesByKind, PeersRecord } from '../records/peers.ts'
@@ -131,7 +131,7 @@ function failedLeavesLimit({ peers, implementation }: RunRecord): HeadlineNumber
 
 function paceNumbers(peers: PeersRecord): HeadlineNumber[] {
   const { gossipLoad, replacedPerSecond } = peers
-  const capacity = capacityOf(peers)
+  const capacity = peers.capacityPerSecond
   if (!capacity) return []
   const note = `replacements; a full rollout takes at least ${fullRolloutText(peers.count, capacity)}${mixText(peers.changes)}`
   const pace = numberOf('Gossip carries', `${rateText(capacity)}/s`, note)

@@ -3,6 +3,7 @@
  * a part of the time only. perf takes that for multiplexing, and scales every one of them up to the whole time. This
  * file undoes that, so that the counts of the core types can be added. System-wide counters need no correction.
  */
+import { sum } from 'simple-statistics'
 import type { CounterLine, Run } from './perf-stat-runs.ts'
 
 /** `cpu_core/cycles/u`, `cpu_atom/cycles:u/`, `armv8_cortex_a55/cycles/`, `apple_icestorm_pmu/cycles/`. */
@@ -97,8 +98,4 @@ function areEnabledUnequally(group: readonly CounterLine[]): boolean {
 
 function isMost<T>(items: readonly T[], test: (item: T) => boolean): boolean {
   return items.filter(test).length > items.length / 2
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0)
 }

@@ -1,6 +1,6 @@
 /** Splits `perf stat` output into runs (`--append` writes several) and makes sure that nothing counts twice. */
 
-import { Uncoloured } from '../readers/uncoloured.ts'
+import stripAnsi from 'strip-ansi'
 import { linesOf } from '../records/text-lines.ts'
 import { type Beginning, excerptSeconds } from './intervals.ts'
 
@@ -109,8 +109,7 @@ export function splitRuns(text: string): {
   const skipped: string[] = []
   let isInTable = false
   // On a terminal, perf colours its metrics.
-  const plain = new TextDecoder().decode(new Uncoloured().read(new TextEncoder().encode(text)))
-  for (const line of linesOf(withPercentsInRow(plain))) {
+  for (const line of linesOf(withPercentsInRow(stripAnsi(text)))) {
     const trimmed = line.trim().replace(/\s+/g, ' ')
     const [, seconds, clock] = TIME.exec(trimmed) ?? []
     isInTable ||= TABLE_START.test(trimmed)

@@ -4,11 +4,9 @@
  * own output can look pasted, as the ` > ` before each frame of `strace -k` does, so the reader has the last word.
  */
 
-const HEAD_SIZE = 16 * 1024
-/** A longer line, such as a whole JSON profile, is repaired in pieces. */
-const PIECE_CHARS = 2 ** 20
-const EMPTY: Uint8Array = new Uint8Array(0)
+export const PASTE_HEAD_CHARS = 16 * 1024
 
+const LINE = /(?!$)([^\n]*)(\n?)/g
 const SPACES = /[\u00a0\u2000-\u200a\u202f\u3000]/g
 const INVISIBLE = /[\u00ad\u200b\u200e\u200f\u2060\ufeff]/g
 const CURLY_QUOTES = /[“”„″]/g
@@ -54,56 +52,7 @@ export type PasteOptions = {
 
 /** Repairs a whole text. */
 export function unpasted(text: string, options: PasteOptions = {}): string {
-  const repair = repairFor(text.slice(0, HEAD_SIZE), options)
-  return repair === undefined ? text : repair(text.split('\n')).join('\n')
-}
-
-/** Repairs a stream of UTF-8 with LF line ends. The result does not depend on the chunk sizes. */
-export class PastedText {
-  /** Undefined once the repairs are chosen. */
-  #head: Uint8Array | undefined = EMPTY
-  #repair: ((lines: readonly string[]) => string[]) | undefined
-  readonly #decoder = new TextDecoder()
-  readonly #options: PasteOptions
-  #unfinished = ''
-
-  constructor(options: PasteOptions = {}) {
-    this.#options = options
-  }
-
-  push(chunk: Uint8Array): Uint8Array {
-    if (this.#head === undefined) return this.#convert(chunk, false)
-    const head = new Uint8Array(this.#head.length + chunk.length)
-    head.set(this.#head)
-    head.set(chunk, this.#head.length)
-    this.#head = head
-    return head.length < HEAD_SIZE ? EMPTY : this.#convert(this.#start(head), false)
-  }
-
-  end(): Uint8Array {
-    return this.#convert(this.#head === undefined ? EMPTY : this.#start(this.#head), true)
-  }
-
-  #start(head: Uint8Array): Uint8Array {
-    this.#head = undefined
-    const text = new TextDecoder().decode(head.subarray(0, HEAD_SIZE))
-    // A binary file is left for the caller to recognize.
-    this.#repair = text.includes('\0') ? undefined : repairFor(text, this.#options)
-    return head
-  }
-
-  #convert(bytes: Uint8Array, isLast: boolean): Uint8Array {
-    if (this.#repair === undefined) return bytes
-    const lines = this.#decoder.decode(bytes, { stream: !isLast }).split('\n')
-    lines[0] = this.#unfinished + lines[0]
-    this.#unfinished = lines.pop() ?? ''
-    const pieces = this.#repair(lines).map((line) => `${line}\n`)
-    if (isLast || this.#unfinished.length > PIECE_CHARS) {
-      pieces.push(...this.#repair([this.#unfinished]))
-      this.#unfinished = ''
-    }
-    return new TextEncoder().encode(pieces.join(''))
-  }
+  return repairFor(text.slice(0, PASTE_HEAD_CHARS), options)(text)
 }
 
 /** Replaces the spaces that a web page uses to keep a layout, and removes characters without width. */
@@ -111,12 +60,13 @@ function withPlainSpaces(text: string): string {
   return text.replace(SPACES, ' ').replace(INVISIBLE, '')
 }
 
-/** Undefined if the text needs no repair. The function takes the lines in order, in any number of calls. */
-function repairFor(
+/** The function takes the text in order, in any number of pieces that end with a line. */
+export function repairFor(
   head: string,
   { keepsLayout, countUnrecognized = () => 0 }: PasteOptions,
-): ((lines: readonly string[]) => string[]) | undefined {
-  if (isCleanJson(head)) return undefined
+): (text: string) => string {
+  // A binary file is left for the caller to recognize.
+  if (head.includes('\0') || isCleanJson(head)) return (text) => text
   const repairs: Repair[] = []
   let lines = head.split('\n')
   const isHarmless = (repaired: readonly string[]) =>
@@ -149,16 +99,15 @@ function repairFor(
   )
   const dropsBlanks =
     !keepsLayout && isDoubleSpaced(lines) && isHarmless(lines.filter((line) => line.trim() !== ''))
-  if (repairs.length === 0 && !dropsBlanks) return undefined
+  if (repairs.length === 0 && !dropsBlanks) return (text) => text
   let isAfterLine = false
-  return (next) => {
-    const repaired = next.map((line) => repairs.reduce((text, repair) => repair(text), line))
-    return repaired.filter((line) => {
-      const isAdded = dropsBlanks && isAfterLine && line.trim() === ''
+  return (text) =>
+    text.replace(LINE, (_, line: string, end: string) => {
+      const repaired = repairs.reduce((result, repair) => repair(result), line)
+      const isAdded = dropsBlanks && isAfterLine && repaired.trim() === ''
       isAfterLine = !isAdded
-      return !isAdded
+      return isAdded ? '' : repaired + end
     })
-  }
 }
 
 /** Whether the text starts JSON, or lines of JSON, with nothing foreign outside its strings. All inside them is data. */

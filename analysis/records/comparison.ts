@@ -229,7 +229,7 @@ const section = readonlyObject({
   verdict: z.enum([...verdict.options, 'unmeasured']),
   /** The figures behind the verdict, or why there are none. */
   summary: z.string(),
-  /** The section is unmeasured, and no ✓ needs it: the subject has no updates. Absent before version 0.9.0. */
+  /** The section is unmeasured, and no ✓ needs it: the subject has no updates, or reports no deaths. Absent before version 0.9.0. */
   isInapplicable: z.literal(true).optional(),
   /** Each has a clause for the headline, and the flags with which `bisect` follows it. */
   regressions: z
@@ -248,9 +248,9 @@ const answer = z.enum([
 
 const decision = readonlyObject({
   ...decisionFields,
-  /** About everything that was measured, whereas `verdict` is about the primary metrics. Absent before version 0.11.0. */
+  /** The headline, the mark and the exit codes follow from it. Absent before version 0.11.0. */
   answer: answer.optional(),
-  /** The word before the sentence. Absent if that word is the verdict. */
+  /** The word before the sentence. Earlier releases left it out if that word was the verdict. */
   label: z.string().optional(),
   /** Sentences that follow the headline. Absent if an earlier release has put them into `sentence`. */
   details: z.array(z.string()).readonly().optional(),
@@ -266,7 +266,7 @@ const comparison = readonlyObject({
   base: z.string(),
   candidate: z.string(),
   options: compareOptions,
-  /** The worst verdict among the primary metrics, or a regression if the candidate is blamed for failures. */
+  /** It agrees with `decision.answer`. Up to version 0.15.0, it covered only the primary metrics and failed runs. */
   verdict,
   /** Set if the verdict is inconclusive because runs were invalid or failed. */
   reason: z.string().optional(),
@@ -284,7 +284,7 @@ const comparison = readonlyObject({
   isAckedEarly: z.literal(true).optional(),
   /** Some runs inferred their RTT under these assumptions. */
   rttAssumptions: z.array(rttAssumption).optional(),
-  /** The counts found no higher cost, so timings that stay open are answered with “No regression” if they rule out this much. */
+  /** Up to version 0.15.0: open timings were “No regression” beside equal counts, if they ruled out this much. */
   timingBound: z.number().optional(),
   /** The members of each timed cluster, if they ran without faults, updates or scripted peers. */
   steadyMembers: z.number().int().positive().optional(),
@@ -331,7 +331,7 @@ const comparison = readonlyObject({
 export type SideFinding = Finding & {
   /** swimbench failed to measure a primary metric, so only a regression of another one is a verdict. */
   readonly isUnmeasured?: true
-  /** The candidate has it more often than chance explains, so `--fail-on any-regression` fails. */
+  /** The candidate has it more often than chance explains, so it is a regression. */
   readonly isNew?: true
   /** The sides have one executable, but differ in files that it may read, so a difference need not be chance. */
   readonly dataDiffers?: true

@@ -54,6 +54,8 @@ export const executed = z.object({
       /** A changed source file names one of them. */
       isNamedInChange: z.boolean().optional(),
       build: z.string().optional(),
+      /** The author's ignored files that the code names, and that a side lacks. */
+      lacking: z.array(z.string()).readonly().optional(),
     })
     .optional(),
   /** The rights that decide which instruments can be used. Absent up to version 0.13.0. */
@@ -66,3 +68,5 @@ export type ExecutedFile = z.infer<typeof executedFile>
 /** Files in a programming language. Shell scripts are left out, because they usually only start the program. */
 export const CODE_FILE =
   /\.(?:[ch](?:c|h|pp|xx)?|go|rs|zig|java|kt|scala|clj|cs|swift|ml|hs|nim|erl|exs?|py|rb|p[lm]|php|lua|[cm]?[jt]s)$/
+/** Those of them that no member reads, because they are compiled. */
+export const COMPILED = /\.(?:[ch](?:c|h|pp|xx)?|go|rs|zig|java|kt|scala|cs|swift|ml|hs|nim)$/

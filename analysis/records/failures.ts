@@ -47,7 +47,7 @@ export const storedFailure = z.object({
   signature: z.string(),
   /** Whether a stack trace locates it. */
   hasStack: z.boolean(),
-  /** What 0.6.0 called it, if that differs. Its schedules and bisections have those signatures. */
+  /** Only in files of 0.7.0 to 0.15.0: its signatures in earlier releases. */
   formerSignatures: z.array(z.string()).readonly().optional(),
   /** The member's own words. Absent if there are none. */
   quote: z.array(z.string()).readonly().optional(),

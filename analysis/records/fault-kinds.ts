@@ -39,7 +39,6 @@ export type FaultDefinition = {
   /** The field of `Misconfiguration` that injects it. */
   readonly setting?: 'key' | 'name' | 'advertise'
   readonly amount?: FaultAmount
-  /** A library's simulator can exclude further conditions with `unsupported`. */
   readonly backends: readonly FaultBackend[]
   /** Absent if a schedule cannot have it as a step. */
   readonly wording?: (words: StepWords) => string

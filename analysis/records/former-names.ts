@@ -1,4 +1,4 @@
-/** Former names that stored files and scripts may still use. The baseline RTT was once called the floor. */
+/** Former names in stored files. The baseline RTT was once called the floor. */
 
 const CURRENT: ReadonlyMap<string, string> = new Map([
   ['floor.p50', 'bareRtt.p50'],

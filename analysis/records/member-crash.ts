@@ -43,7 +43,7 @@ export const memberCrash = z.object({
   lines: z.array(z.string()),
   /** Set if every occurrence came after its process had been told to leave or stop. */
   isOnStop: z.literal(true).exactOptional(),
-  /** The signatures that earlier versions gave to the report's lines, if they took them for logged errors. */
+  /** Only in files of 0.7.0 to 0.15.0: its signatures in earlier releases. */
   formerSignatures: z.array(z.string()).exactOptional(),
 })
 

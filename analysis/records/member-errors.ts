@@ -6,12 +6,14 @@ export const memberError = z.object({
   signature: z.string(),
   /** `unknown`: a line on stderr with neither a level nor the wording of an error. */
   level: z.enum(['error', 'warn', 'unknown']),
+  /** The line has no level, and is only worded like an error. It is mentioned, but never counts as a failure. */
+  isGuessed: z.literal(true).exactOptional(),
   count: z.number().int().nonnegative(),
   /** The first members that logged it. */
   members: z.array(z.string()),
   /** Its first occurrence. Secrets are masked. */
   example: z.string(),
-  /** The signatures that version 0.6.0 gave to it, where they differ from today's. */
+  /** Only in files of 0.7.0 to 0.15.0: its signatures in earlier releases. */
   formerSignatures: z.array(z.string()).exactOptional(),
 })
 

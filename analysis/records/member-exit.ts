@@ -29,7 +29,7 @@ export const memberExit = z.object({
   lastLines: z.array(z.string()),
   /** The report with which it ended. Absent if there was none, and in records before version 0.7.0. */
   report: crashReport.exactOptional(),
-  /** The signatures that version 0.6.0 gave to this exit and to the lines of its report, where they differ from today's. */
+  /** Only in files of 0.7.0 to 0.15.0: its signatures in earlier releases. */
   formerSignatures: z.array(z.string()).exactOptional(),
   /** Set if the process crashed after being told to leave or stop. The run's timings remain valid. */
   isOnStop: z.literal(true).exactOptional(),

@@ -13,7 +13,7 @@ export const memberViolation = z.object({
   lines: z.array(z.string()),
   /** The innermost frames of a race's first access. */
   frames: z.array(stackFrame).exactOptional(),
-  /** The signatures that version 0.6.0 gave to it, where they differ from today's. */
+  /** Only in files of 0.7.0 to 0.15.0: its signatures in earlier releases. */
   formerSignatures: z.array(z.string()).exactOptional(),
 })
 

@@ -96,7 +96,7 @@ const scriptCounts = z.object({
   refutations: count,
 })
 
-export const peers = z.object({
+const storedPeers = z.object({
   count,
   /** The most peers that a real member listed as alive at once. */
   known: count,
@@ -155,6 +155,13 @@ export const peers = z.object({
     })
     .nullable(),
 })
+
+export const peers = storedPeers.transform(
+  ({ changesPerSecondMax: capacityPerSecond, ...rest }) => ({
+    ...(capacityPerSecond !== undefined && { capacityPerSecond }),
+    ...rest,
+  }),
+)
 
 export type PeersRecord = z.infer<typeof peers>
 export type PeersJoin = z.infer<typeof join>

@@ -4,7 +4,7 @@
  * each row's weight. Parsing never throws; errors are returned with line numbers.
  */
 
-import { csvField, type LineProblem, secondsIn, TableReader } from './csv.ts'
+import { csvField, readTable, secondsIn, type TableProblems } from './csv.ts'
 import { PROBE_OUTCOMES, type ProbeTable } from './probe-table.ts'
 import { ProbeTableBuilder } from './probe-table-builder.ts'
 
@@ -37,50 +37,29 @@ export function* formatProbeTable(table: ProbeTable): Generator<string> {
   yield text
 }
 
-export type ParsedProbes = {
-  readonly probes: ProbeTable
-  /** The first few parse errors; `problemCount` is the total. */
-  readonly problems: readonly LineProblem[]
-  readonly problemCount: number
+export type ParsedProbes = TableProblems & { readonly probes: ProbeTable }
+
+export function parseProbeTable(text: string): ParsedProbes {
+  const builder = new ProbeTableBuilder()
+  const problems = readTable(text, [PROBE_CSV_HEADER, WITH_CYCLES], (row) => append(builder, row))
+  return { probes: builder.build(), ...problems }
 }
 
-/** Parses `probes.csv` from a string or a sequence of chunks. */
-export function parseProbeTable(text: string | Iterable<string>): ParsedProbes {
-  const parser = new ProbeTableParser()
-  for (const chunk of typeof text === 'string' ? [text] : text) parser.push(chunk)
-  return parser.end()
-}
-
-/** Streaming parser for `probes.csv`. */
-export class ProbeTableParser {
-  readonly #builder = new ProbeTableBuilder()
-  readonly #rows = new TableReader([PROBE_CSV_HEADER, WITH_CYCLES], (fields) => this.#row(fields))
-
-  push(chunk: string): void {
-    this.#rows.push(chunk)
-  }
-
-  end(): ParsedProbes {
-    const problems = this.#rows.end()
-    return { probes: this.#builder.build(), ...problems }
-  }
-
-  /** Appends one row, or says why not. */
-  #row(fields: readonly string[]): string | undefined {
-    const [agent = '', target = '', intended = '', sent = '', rtt = '', outcomeName, cycles = '1'] =
-      fields
-    const outcome = PROBE_OUTCOMES.find((one) => one === outcomeName)
-    if (outcome === undefined) return 'unknown outcome'
-    const intendedAtS = secondsIn(intended)
-    const sentAtS = secondsIn(sent)
-    if (Number.isNaN(intendedAtS) || Number.isNaN(sentAtS)) return 'a time is not a number'
-    const rttS = rtt === '' ? Number.NaN : secondsIn(rtt)
-    if (rtt !== '' && !(rttS >= 0)) return 'the RTT is not a duration'
-    if ((outcome === 'timed-out') !== (rtt === '')) return 'the outcome contradicts the RTT'
-    if (!WHOLE.test(cycles) || Number(cycles) === 0 || Number(cycles) > CYCLES_MAX)
-      return 'the cycle count is not a valid positive integer'
-    const cycle = { agent, target, intendedAtS, sentAtS, answerS: rttS, outcome }
-    this.#builder.append(cycle, Number(cycles))
-    return undefined
-  }
+/** Appends one row, or says why not. */
+function append(builder: ProbeTableBuilder, fields: readonly string[]): string | undefined {
+  const [agent = '', target = '', intended = '', sent = '', rtt = '', outcomeName, cycles = '1'] =
+    fields
+  const outcome = PROBE_OUTCOMES.find((one) => one === outcomeName)
+  if (outcome === undefined) return 'unknown outcome'
+  const intendedAtS = secondsIn(intended)
+  const sentAtS = secondsIn(sent)
+  if (Number.isNaN(intendedAtS) || Number.isNaN(sentAtS)) return 'a time is not a number'
+  const rttS = rtt === '' ? Number.NaN : secondsIn(rtt)
+  if (rtt !== '' && !(rttS >= 0)) return 'the RTT is not a duration'
+  if ((outcome === 'timed-out') !== (rtt === '')) return 'the outcome contradicts the RTT'
+  if (!WHOLE.test(cycles) || Number(cycles) === 0 || Number(cycles) > CYCLES_MAX)
+    return 'the cycle count is not a valid positive integer'
+  const cycle = { agent, target, intendedAtS, sentAtS, answerS: rttS, outcome }
+  builder.append(cycle, Number(cycles))
+  return undefined
 }

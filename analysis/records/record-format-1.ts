@@ -75,7 +75,7 @@ export const fromFormat1 = format1.transform((record) => {
 })
 
 /** Converts events to faults. A member's next event, usually its restart, ends its open fault. */
-export function faultsOf(events: readonly FaultEvent[]): Fault[] {
+function faultsOf(events: readonly FaultEvent[]): Fault[] {
   const faults: Fault[] = []
   for (const { kind, member, atS } of events.toSorted((a, b) => a.atS - b.atS)) {
     const last = faults.findLast(({ to, endedAtS }) => endedAtS === null && to?.[0] === member)

@@ -140,8 +140,33 @@ export type RequestKind = z.infer<typeof requestKind>
 export const timedKind = requestKind.pick({ transport: true, requestBytes: true, replyBytes: true })
 export type TimedKind = z.infer<typeof timedKind>
 
-/** What an earlier run has settled for an inferred RTT: its kind, or the reason why the program has none. */
-export type TimedChoice = TimedKind | { readonly withheld: string }
+/** What sets a reply apart from its request, as short hashes. `analysis/metrics/inference/reply-types.ts` defines them. */
+const replyType = z.object({
+  request: z.string(),
+  words: z.array(z.string()),
+  byte: z.string().exactOptional(),
+})
+
+/** What became of the requests of the timed kind, apart from those whose reply was not yet due. */
+export const outcomes = z.object({
+  /** The most frequent comes first. `status` is set for an error, `name` is a word such as `ack`, and `bytes` is the median size. */
+  replies: z.array(
+    z.object({
+      type: replyType,
+      status: z.string().exactOptional(),
+      name: z.string().exactOptional(),
+      bytes: count,
+      count,
+    }),
+  ),
+  unanswered: count,
+  /** Requests for which neither a reply nor its absence can be shown. */
+  unread: count,
+  /** The replies show neither a type nor a status. */
+  isEncrypted: z.boolean().exactOptional(),
+})
+export type ReplyType = z.infer<typeof replyType>
+export type Outcomes = z.infer<typeof outcomes>
 
 /** A kind of request beside that of the RTT. Its size is the median. */
 export const otherRequests = z.object({

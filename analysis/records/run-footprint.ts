@@ -9,9 +9,9 @@ export const lastRunRtt = z.object({ p50S: z.number().positive(), sha: z.string(
 export type LastRunRtt = z.infer<typeof lastRunRtt>
 
 export const runFootprint = z.object({
-  /** Absent unless the RTT was inferred, or could not be. */
-  timed: z.union([timedKind, z.object({ withheld: z.string() })]).optional(),
+  /** Absent unless the RTT was inferred. Earlier releases also stored why there was none, which is ignored. */
+  timed: timedKind.optional().catch(undefined),
   rtt: lastRunRtt.optional(),
-  perMember: z.object({ samplesPerS: positive, cores: positive, rssBytes: positive }),
+  perMember: z.object({ cores: positive }),
 })
 export type RunFootprint = z.infer<typeof runFootprint>

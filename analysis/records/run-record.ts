@@ -13,7 +13,7 @@ import { cpuDelay } from './cpu-delay.ts'
 import { decision } from './decision.ts'
 import { commit, environment } from './environment.ts'
 import { fault } from './fault.ts'
-import { type Finding, finding } from './findings/finding.ts'
+import { finding } from './findings/finding.ts'
 import { memberCrash } from './member-crash.ts'
 import { memberError } from './member-errors.ts'
 import { memberExit } from './member-exit.ts'
@@ -28,6 +28,7 @@ import {
   distribution,
   leftoverRequests,
   otherRequests,
+  outcomes,
   packetRtt,
   RTT_SOURCES,
   requestKind,
@@ -365,6 +366,8 @@ const runRecord = z.object({
   requestKinds: z.array(requestKind).exactOptional(),
   /** The share of the messages of that time that neither had a reply nor were one. */
   unpairedShare: z.number().exactOptional(),
+  /** From packets of an unknown format. Absent for one-way messages, where only a transport answers, and up to version 0.15.0. */
+  outcomes: outcomes.exactOptional(),
   /** Why no source yielded an RTT. */
   rttWithheld: z.string().exactOptional(),
   /** Time from the ping to an indirect ack. Also null if indirect acks were not distinguished from direct acks. */
@@ -485,8 +488,6 @@ export type Detection = z.infer<typeof detection>
 export type Interruption = z.infer<typeof interruption>
 export type Accusation = z.infer<typeof accusation>
 export type AgentRecord = z.infer<typeof agentRecord>
-/** The released name of a finding. */
-export type Warning = Finding
 export type Blame = z.infer<typeof blame>
 export type SlowCycle = RunRecord['slowest'][number]
 export type ThresholdResult = RunRecord['thresholds'][number]

@@ -1,6 +1,6 @@
 /** `views.csv`: one member state change per line. Parsing never throws. */
 
-import { csvField, type LineProblem, secondsIn, TableReader } from './csv.ts'
+import { csvField, readTable, secondsIn, type TableProblems } from './csv.ts'
 import type { MemberStatus } from './run-record.ts'
 import type { ViewChange } from './view-change.ts'
 
@@ -20,23 +20,17 @@ export function formatViewChanges(changes: readonly ViewChange[]): string {
     .join('')
 }
 
-export type ParsedViews = {
-  readonly changes: readonly ViewChange[]
-  /** The first few parse errors; `problemCount` is the total. */
-  readonly problems: readonly LineProblem[]
-  readonly problemCount: number
-}
+export type ParsedViews = TableProblems & { readonly changes: readonly ViewChange[] }
 
-export function parseViewChanges(text: string | Iterable<string>): ParsedViews {
+export function parseViewChanges(text: string): ParsedViews {
   const changes: ViewChange[] = []
-  const rows = new TableReader([VIEW_CSV_HEADER], (fields) => {
+  const problems = readTable(text, [VIEW_CSV_HEADER], (fields) => {
     const change = parseChange(fields)
     if (typeof change === 'string') return change
     changes.push(change)
     return undefined
   })
-  for (const chunk of typeof text === 'string' ? [text] : text) rows.push(chunk)
-  return { changes, ...rows.end() }
+  return { changes, ...problems }
 }
 
 /** Returns the change or an error message. */

@@ -1,11 +1,7 @@
 /** The list of stored results, newest first: the headline of each, and a link to its report. */
 
 import { type CheckResult, countsText } from '../check/result.ts'
-import {
-  decisionOf,
-  VERDICT_WORDS,
-  verdictSentences,
-} from '../compare/report/comparison-verdict.ts'
+import { decisionOf, VERDICT_WORDS } from '../compare/report/comparison-verdict.ts'
 import {
   type Block,
   type Cell,
@@ -179,9 +175,7 @@ const COMPARISON_COLUMNS: readonly ColumnOf<ReturnType<typeof comparisonEntry>>[
     tone: decisionOf(record).mark,
   })),
   {
-    ...textColumn('result', 2, ({ record }) =>
-      record.decision?.label ? record.decision.sentence : verdictSentences(record).join(' '),
-    ),
+    ...textColumn('result', 2, ({ record }) => decisionOf(record).sentence),
     mayBeCut: true,
   },
 ]

@@ -106,7 +106,7 @@ export function recordingDocument(
     title,
     about: [],
     blocks: presentOf([
-      ...(only ? [textOf(answerOf(only)), percentileTable(only)] : [overviewTable(recordings)]),
+      ...(only ? [textOf(answerOf(only)), percentileTable(only)] : overview(recordings)),
       ...distinct('notes').map(asideOf),
       asideOf(
         recordings.length > CHARTED_MAX
@@ -170,7 +170,23 @@ function percentileTable(recording: RecordingSummary): Block | undefined {
   )
 }
 
+/** A terminal shows only the first rows of a long table, so a sentence gives the range of all. */
+function overview(recordings: readonly RecordingSummary[]): (Block | undefined)[] {
+  const medianOf = ({ rtt }: RecordingSummary): number => rtt.p50 ?? rtt.rough.p50 ?? 0
+  const sorted = recordings.toSorted((a, b) => medianOf(a) - medianOf(b))
+  const [lowest, highest] = [sorted[0], sorted.at(-1)].map(
+    (one) => one && `${SCALES[one.unit].text(medianOf(one))} (${one.name})`,
+  )
+  const hasRange = sorted.length > CHARTED_MAX && new Set(sorted.map(({ unit }) => unit)).size === 1
+  const range = `${formatCount(sorted.length)} series, from ${lowest} to ${highest} at the median`
+  return [hasRange ? textOf(range) : undefined, overviewTable(recordings)]
+}
+
 function overviewTable(recordings: readonly RecordingSummary[]): Block | undefined {
+  if (recordings.every(({ rtt }) => rtt.count === 1)) {
+    const rows = recordings.map(({ name, rtt, unit }) => [name, SCALES[unit].text(rtt.max)])
+    return tableOf('Values', { columns: ['', 'value'], rows })
+  }
   const rows = recordings.map((one) => [
     one.name,
     formatCount(one.rtt.count),

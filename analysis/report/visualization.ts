@@ -1,4 +1,4 @@
-/** The report of `visualize`: charts and percentiles for one or more measurements, which need no run record. */
+/** Charts and percentiles for one or more measurements, which need no run record. */
 import type { Chart } from '../charts/chart.ts'
 import {
   asideOf,

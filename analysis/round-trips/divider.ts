@@ -35,6 +35,8 @@ export type Step = Leg & {
   readonly waiter: Waiter | undefined
   /** Another thread of the member that ran for most of the step, and whether on this thread's CPU. */
   readonly rival: { readonly tid: number; readonly hasCpu: boolean } | undefined
+  /** The other thread that ran last before the step ended. After a wait for a lock, that is its holder. */
+  readonly waker?: number | undefined
 }
 
 /** The prober's legs have no steps if its threads do not fit the reported times. */
@@ -212,6 +214,7 @@ function stepOf(
     withoutCpuNsMax,
     queuedNs: queuedIn(period, stretch),
     isAlone: others.length === 0,
+    waker: others.toSorted((one, other) => one.toNs - other.toNs).at(-1)?.tid,
     waiter,
     earlierNs: period.fromNs - stretch.fromNs,
     rival: rival === undefined ? undefined : { tid: rival, hasCpu },

@@ -17,15 +17,19 @@ const BATCH_SIZE = 6
 export class StretchLog {
   readonly #members = new Map<string, { readonly batches: Batch[]; size: number }>()
   readonly #sizeMax: number
+  readonly #ignored: ReadonlySet<number>
 
-  constructor(sizeMax: number = STRETCHES_MAX) {
+  /** The stretches of the `ignored` threads are not kept. */
+  constructor(sizeMax: number = STRETCHES_MAX, ignored: ReadonlySet<number> = new Set()) {
+    this.#ignored = ignored
     this.#sizeMax = sizeMax
   }
 
   /** A period that is never added, because its events were lost, remains a gap. */
   add(member: string, period: Period, stretches: readonly Stretch[]): void {
     const log = getOrInsert(this.#members, member, () => ({ batches: [], size: 0 }))
-    const batch = { ...period, numbers: new Float64Array(stretches.flatMap(numbersOf)) }
+    const kept = stretches.filter(({ tid }) => !this.#ignored.has(tid))
+    const batch = { ...period, numbers: new Float64Array(kept.flatMap(numbersOf)) }
     log.batches.push(batch)
     log.size += sizeOf(batch)
     for (let [oldest] = log.batches; oldest !== undefined; [oldest] = log.batches) {

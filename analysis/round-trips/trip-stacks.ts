@@ -8,6 +8,7 @@ import type { Role } from '../records/round-trip-steps.ts'
 import { type Frame, type Profile, stackOf } from '../stacks/profile.ts'
 import { callsOwnWait } from '../stacks/waiting.ts'
 import { mayLackCpu, type Step } from './divider.ts'
+import { handingStack, UNSEEN_THREADS } from './handing-stack.ts'
 import type { Leg, RoundTrip } from './legs.ts'
 import { GO_WAIT, isOwn } from './sites.ts'
 import { purposeOfCall, purposeOfWait, systemCallIn } from './wait-purpose.ts'
@@ -21,6 +22,8 @@ export type StackTime = {
   readonly stack: readonly Frame[]
   readonly timeS: number
   readonly samples: number
+  /** Set for the work of a thread that another waits for: the stack in which that one handed it over, or none if that is unknown. */
+  readonly handedBy?: readonly Frame[]
 }
 
 export type TracedTrip = RoundTrip & {
@@ -49,6 +52,10 @@ const WAIT_NS_MIN = 150_000
 const SIGNAL_NS_MAX = 100_000
 /** A call that waits for the disk runs for about this long before and after that. */
 const DISK_CALL_NS = 200_000
+/** A thread that has handed work over goes to sleep within this time. */
+const HANDING_NS = 500_000
+/** So many threads of a member are checked for having no samples. */
+const BUSY_THREADS = 12
 /** The calls that a packet ends. `futex` is among them because the thread that it woke may have been missed. */
 const RECEIVING = /poll|select|recv|^read|accept|futex|io_uring/
 /** So many of the waits in one call must have the same caller for it to stand for all. */
@@ -84,14 +91,27 @@ export class TripStacks {
     const parts =
       steps.length === 0
         ? trip.legs.map((leg) => this.#askUndivided(leg))
-        : steps.flatMap((step) => [this.#askStep(step, trip), this.#askRival(step)])
+        : steps.map((step) => this.#askWithRival(step, this.#askStep(step, trip)))
     return () => ({ ...trip, steps, times: parts.flatMap((part) => part()) })
   }
 
-  /** The work of all of a member's threads, inside round trips or not. */
-  askWork(member: string, period: Period): Later<StackTime[]> {
-    const samples = this.#samplesIn(this.#threadsOf(member), period)
-    return () => workIn(samples(), 'peer', 'works')
+  /** The work of all of a member's threads, inside round trips or not. `cores` has the CPU use of each thread. */
+  askWork(member: string, period: Period, cores: ReadonlyMap<number, number>): Later<StackTime[]> {
+    const busy = [...cores].sort(([, one], [, other]) => other - one).slice(0, BUSY_THREADS)
+    const others = this.#threadsOf(member).filter((tid) => !busy.some(([one]) => one === tid))
+    const ofOthers = this.#samplesIn(others, period)
+    const ofBusy = busy.map(([tid, share]) => {
+      const timeS = (share * lengthOf(period)) / 1e9
+      const samples = this.#samplesIn([tid], period)
+      const unseen: Sample = { kind: 'on-cpu', stack: [UNSEEN_THREADS], timeS, samples: 0 }
+      return () => (samples().length > 0 ? samples() : [unseen])
+    })
+    return () =>
+      workIn(
+        [ofOthers, ...ofBusy].flatMap((read) => read()),
+        'peer',
+        'works',
+      )
   }
 
   take({ kind, frames, threads }: Profile): void {
@@ -124,10 +144,14 @@ export class TripStacks {
     const own = this.#samplesIn([tid], step, state === 'running')
     if (state === 'running') {
       const lockWait = this.#askLockWait(step)
+      const handing = this.#askHanding(step)
       return () => {
         const stack = lockWait()
-        if (stack === undefined) return workIn(own(), role, 'works')
-        return [...whole('waits', stack), ...workIn(own(), role, 'rival')]
+        if (stack !== undefined) return [...whole('waits', stack), ...workIn(own(), role, 'rival')]
+        const [work, handedBy] = [workIn(own(), role, 'works'), handing()]
+        if (handedBy === undefined) return work
+        const times = own().length > 0 ? work : whole('works', [UNSEEN_THREADS])
+        return times.map((time) => ({ ...time, handedBy }))
       }
     }
     if (state === 'waking') {
@@ -166,11 +190,19 @@ export class TripStacks {
     const samples = this.#samplesIn([waiter.tid], waiter)
     return () => {
       const stack = this.#withCall(waitingStack(samples()), waiter.tid, waiter)
-      const below = stack.slice(stack.findLastIndex(isOwn) + 1)
-      // Python's and JavaScript's locks have no frame of their own.
-      const isBareFutex = systemCallIn(below.slice(0, 1)) === 'futex' && stack.some(isOwn)
-      return isBareFutex || purposeOfWait(below) === 'lock' ? stack : undefined
+      return isLockWait(stack) ? stack : undefined
     }
+  }
+
+  /** Undefined unless a thread waits for this step. The last samples of that thread, or its wait, show what it handed over. */
+  #askHanding({ waiter }: Step): Later<readonly Frame[] | undefined> {
+    if (waiter === undefined || lengthOf(waiter) < WAIT_NS_MIN) return () => undefined
+    const period = { fromNs: waiter.fromNs - HANDING_NS, toNs: waiter.toNs }
+    const samples = this.#samplesIn([waiter.tid], period)
+    return () =>
+      samples()
+        .map(({ stack }) => handingStack(stack))
+        .find(Boolean) ?? []
   }
 
   #withCall(stack: readonly Frame[], tid: number, period: Period): readonly Frame[] {
@@ -197,10 +229,23 @@ export class TripStacks {
       .find(isDisk)
   }
 
-  #askRival(step: Step): Later<StackTime[]> {
-    if (step.rival === undefined || lengthOf(step) < WAIT_NS_MIN) return () => []
-    const samples = this.#samplesIn([step.rival.tid], step)
-    return () => workIn(samples(), step.role, 'rival')
+  /** The holder of a lock may itself wait, for the disk or a timer, and run only to release it. */
+  #askWithRival(step: Step, ofStep: Later<StackTime[]>): Later<StackTime[]> {
+    const { role, rival, waker, state } = step
+    const tid = rival?.tid ?? (state === 'asleep' ? waker : undefined)
+    if (tid === undefined || lengthOf(step) < WAIT_NS_MIN) return ofStep
+    const samples = this.#samplesIn([tid], step)
+    return () => {
+      const times = ofStep()
+      if (rival !== undefined) return [...times, ...workIn(samples(), role, 'rival')]
+      const [longest] = samples().toSorted((one, other) => other.timeS - one.timeS)
+      const held = times.flatMap((time): StackTime | [] =>
+        longest && (isLockWait(time.stack) || systemCallIn(time.stack.slice(0, 1)) === 'futex')
+          ? { ...time, activity: 'rival', stack: longest.stack }
+          : [],
+      )
+      return [...times, ...held]
+    }
   }
 
   #askUndivided(leg: Leg): Later<StackTime[]> {
@@ -293,6 +338,13 @@ function withWholeSleeps(steps: readonly Step[]): Step[] {
     else joined.push(step)
   }
   return joined
+}
+
+function isLockWait(stack: readonly Frame[]): boolean {
+  const below = stack.slice(stack.findLastIndex(isOwn) + 1)
+  // Python's and JavaScript's locks have no frame of their own.
+  const isBareFutex = systemCallIn(below.slice(0, 1)) === 'futex' && stack.some(isOwn)
+  return isBareFutex || purposeOfWait(below) === 'lock'
 }
 
 function workIn(samples: readonly Sample[], role: Role, activity: 'works' | 'rival'): StackTime[] {

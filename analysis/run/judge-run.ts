@@ -1,7 +1,6 @@
 /** The question that a single run answers: did the cluster work, and can its figures be used? */
 
 import type { Question } from '../judgement/decide.ts'
-import { ANY_FAILURE } from '../judgement/decide.ts'
 import {
   durationForFalsePositivesS,
   isAboutFalsePositives,
@@ -9,13 +8,20 @@ import {
 } from '../metrics/detection/detection-times.ts'
 import type { Evidence } from '../records/evidence.ts'
 import { evidenceFor, usableRun } from '../records/evidence.ts'
-import { effectOf, type Finding, type FindingCode } from '../records/findings/finding.ts'
+import { EXIT_CODES } from '../records/exit-codes.ts'
+import {
+  declarationOf,
+  effectOf,
+  type Finding,
+  type FindingCode,
+  kindOf,
+} from '../records/findings/finding.ts'
 import type { RunRecord, ThresholdResult } from '../records/run-record.ts'
 import { resultsOfRun } from './run-results.ts'
 
 const UNUSABLE: readonly FindingCode[] = ['instrument-failed', 'short-of-memory', 'not-formed']
 
-export const RUN_GATES = ['exit', ANY_FAILURE] as const
+export const RUN_GATES = ['exit', 'failure'] as const
 
 export function runQuestion(record: RunRecord, found: readonly Finding[]): Question {
   const findings = found.map(({ code }) => code)
@@ -31,8 +37,31 @@ export function runQuestion(record: RunRecord, found: readonly Finding[]): Quest
       evidenceFor('a round trip or a report on membership', hasResult),
     ],
     findings,
-    gates: RUN_GATES,
+    exitCodes: runExitCodes(findings, isUsable),
   }
+}
+
+/**
+ * An interruption, unfinished work and a missed threshold set the code even without a gate. Under `failure` the mark decides,
+ * whereas `exit` asks only whether a member crashed.
+ */
+export function runExitCodes(
+  findings: readonly FindingCode[],
+  isUsable: boolean,
+): NonNullable<Question['exitCodes']> {
+  const { passed, error, failed, interrupted } = EXIT_CODES
+  const kinds = findings.map(kindOf)
+  const ofThresholds = kinds.includes('thresholds-missed') ? failed : passed
+  const ofWork = kinds.includes('unfinished') ? error : ofThresholds
+  const none = kinds.includes('interrupted') ? interrupted : ofWork
+  // A failure of our own instruments may have caused the crash.
+  const hasCrash =
+    kinds.some((kind) => declarationOf(kind).isCrash) && !kinds.includes('instrument-failed')
+  return (mark) => ({
+    none,
+    exit: Math.max(none, hasCrash ? failed : passed, isUsable ? passed : error),
+    failure: Math.max(none, mark === 'bad' ? failed : error),
+  })
 }
 
 /** For a cluster that is still running, and in which no member misjudges another. */

@@ -1,12 +1,12 @@
 /** What a run has shown, apart from its findings. A ✓ needs at least one of these results. */
 
-import { findingOf } from '../judgement/findings/assess-run.ts'
-import { memberCost } from '../metrics/capacity/member-cost.ts'
+import { assessRun, findingOf } from '../judgement/findings/assess-run.ts'
 import { detectionTimes, watchedS } from '../metrics/detection/detection-times.ts'
 import { type Healings, healingsOf } from '../metrics/detection/healings.ts'
 import { healthyDeaths, healthySuspicions } from '../metrics/detection/healthy-members.ts'
 import { type InterruptionSummary, interruptionsOf } from '../metrics/detection/interruptions.ts'
 import { reportedStates } from '../metrics/detection/reported-states.ts'
+import { errorsIn } from '../metrics/latency/request-counts.ts'
 import { updateProblems } from '../metrics/updates.ts'
 import type { RunRecord } from '../records/run-record.ts'
 
@@ -14,7 +14,6 @@ import type { RunRecord } from '../records/run-record.ts'
 export type RunResults = {
   /** Round trips or traffic were measured, which shows that the members exchange messages. */
   readonly hasFigures: boolean
-  readonly hasMemberCost: boolean
   readonly areUpdatesDelivered: boolean
   readonly areCrashesDetected: boolean
   readonly areProbesAnswered: boolean
@@ -26,18 +25,20 @@ export type RunResults = {
 }
 
 export function resultsOfRun(record: RunRecord): RunResults {
-  const { detection, updates, faults } = record
+  const { detection, updates, faults, outcomes } = record
   const { sent, timedOut } = record.probes
   const hasCrashes = detection.length > 0
   // Over TCP, a probe of a crashed member fails to connect, and is never seen as a probe.
-  const seesAllProbes = !hasCrashes && !findingOf(record, 'cycles-partial')
+  const seesAllProbes =
+    !hasCrashes && assessRun(record, ['cycles-partial', 'probe-unproven']).length === 0
+  const hasOtherOutcomes =
+    !!outcomes?.unread || !!outcomes?.unanswered || errorsIn(outcomes).length > 0
   const healings = !hasCrashes && reportedStates(record).failures ? healingsOf(faults) : undefined
   return {
     hasFigures: Boolean(record.rtt?.count || record.traffic?.packetsPerMemberPerSecond),
-    hasMemberCost: memberCost(record)?.peak !== undefined,
     areUpdatesDelivered: Boolean(updates) && updateProblems(record).length === 0,
     areCrashesDetected: hasCrashes && detection.every(({ allDeadS }) => allDeadS !== null),
-    areProbesAnswered: timedOut === 0 && sent !== null && sent > 0 && seesAllProbes,
+    areProbesAnswered: timedOut === 0 && !!sent && seesAllProbes && !hasOtherOutcomes,
     ruledOut: falsePositivesRuledOut(record),
     interruptions: interruptionsOf(record),
     healings: healings?.agreedAfterS !== undefined && healings.never === 0 ? healings : undefined,

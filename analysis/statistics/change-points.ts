@@ -21,8 +21,6 @@ import { studentTWithin } from './student-t.ts'
 export type ChangePoint = {
   /** Index of the first value after the change; never 0. */
   readonly index: number
-  /** 90 % interval for the index. */
-  readonly range: readonly [number, number]
   /** p-value of the difference between the two adjacent segments. */
   readonly p: number
 }
@@ -30,11 +28,10 @@ export type ChangePoint = {
 export type ChangePointOptions = {
   /** Significance threshold for a change point. */
   readonly pMax?: number
-  /** Window size, at least 4. A longer window can miss a change that was soon reverted. */
-  readonly windowLength?: number
 }
 
 const P_MAX = 0.001
+/** A longer window can miss a change that was soon reverted. */
 const WINDOW_LENGTH = 50
 /** The factor by which the significance threshold is relaxed for weak points. */
 const WEAK_P_FACTOR = 10
@@ -43,26 +40,23 @@ const LEVEL_LENGTH = 3
 
 export function changePoints(
   values: readonly number[],
-  { pMax = P_MAX, windowLength = WINDOW_LENGTH }: ChangePointOptions = {},
+  { pMax = P_MAX }: ChangePointOptions = {},
 ): ChangePoint[] {
-  const weak = weakPoints(values, Math.min(0.5, pMax * WEAK_P_FACTOR), windowLength)
+  const weak = weakPoints(values, Math.min(0.5, pMax * WEAK_P_FACTOR))
   const strong = pruneWeakPoints(values, weak, pMax)
   const points = pruneWeakPoints(values, refinePositions(values, strong), pMax)
-  return points.map((index, order) => {
-    const { range } = locateStep(values, points[order - 1] ?? 0, points[order + 1] ?? values.length)
-    return { index, range, p: pOf(values, points, order) }
-  })
+  return points.map((index, order) => ({ index, p: pOf(values, points, order) }))
 }
 
 /** Each window starts at the previous window's last change point, or half a window after its start if that is later. */
-function weakPoints(values: readonly number[], pMax: number, windowLength: number): number[] {
+function weakPoints(values: readonly number[], pMax: number): number[] {
   const indexes = new Set<number>()
-  const step = Math.max(1, Math.floor(windowLength / 2))
+  const step = WINDOW_LENGTH / 2
   for (let start = 0; start < values.length; ) {
     const points = splitRecursively(
       values,
       start,
-      Math.min(start + windowLength, values.length),
+      Math.min(start + WINDOW_LENGTH, values.length),
       pMax,
     )
     for (const point of points) indexes.add(point)
@@ -164,7 +158,7 @@ function refinePositions(values: readonly number[], points: readonly number[]): 
   const positions: number[] = []
   for (const order of points.keys()) {
     const next = points[order + 1] ?? values.length
-    positions.push(locateStep(values, positions.at(-1) ?? 0, next).index)
+    positions.push(locateStep(values, positions.at(-1) ?? 0, next))
   }
   return positions
 }

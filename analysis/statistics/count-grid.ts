@@ -17,32 +17,26 @@ export type Decoded = {
   readonly runs: readonly (CumulativeCounts | undefined)[]
   /** The index of the first cell on the logarithmic scale. */
   readonly firstCell: number
-  readonly problems: readonly { readonly index: number; readonly reason: string }[]
 }
 
-/** Decodes HDR histograms of nanoseconds (V2, base64). A corrupt histogram is listed in `problems` and does not throw. */
+/** Decodes HDR histograms of nanoseconds (V2, base64). A corrupt histogram does not throw. */
 export function decodeToGrid(encodings: readonly string[]): Decoded {
-  const problems: { index: number; reason: string }[] = []
-  const histograms = encodings.map((encoding, index) => {
-    try {
-      return decodeHistogram(encoding)
-    } catch (error) {
-      problems.push({ index, reason: error instanceof Error ? error.message : String(error) })
-      return undefined
-    }
-  })
+  const histograms = encodings.map(decodeHistogram)
   const nonEmpty = histograms.filter((each) => each !== undefined && each.totalCount > 0)
   const firstCell = Math.min(...nonEmpty.map((each) => cellOf(each?.minNonZeroValue ?? 1)))
   const lastCell = Math.max(...nonEmpty.map((each) => cellOf(each?.maxValue ?? 1)))
   const cells = nonEmpty.length === 0 ? 0 : lastCell - firstCell + 1
   const runs = histograms.map((each) => each && cumulativeCountsOf(each, firstCell, cells))
-  return { runs, firstCell, problems }
+  return { runs, firstCell }
 }
 
-function decodeHistogram(encoding: string): JsHistogram {
-  const histogram = decodeFromCompressedBase64(encoding, 64)
-  if (histogram instanceof JsHistogram) return histogram
-  throw new Error('not a histogram of plain counts')
+function decodeHistogram(encoding: string): JsHistogram | undefined {
+  try {
+    const histogram = decodeFromCompressedBase64(encoding, 64)
+    return histogram instanceof JsHistogram ? histogram : undefined
+  } catch {
+    return undefined
+  }
 }
 
 function cellOf(value: number): number {

@@ -5,35 +5,23 @@
  */
 import { mean, sumNthPowerDeviations, sumSimple } from 'simple-statistics'
 
-export type StepPlace = {
-  /** The index of the first value after the step. */
-  readonly index: number
-  /** The 90 % interval for the index. */
-  readonly range: readonly [number, number]
-}
-
-const TAIL = 0.05
 /** The number of positions on each side of the centre of the window of five. */
 const HALF_WINDOW = 2
 
-/** Locates the step within [start, end), which must contain at least two values. */
-export function locateStep(values: readonly number[], start: number, end: number): StepPlace {
+/** The index of the first value after the step within [start, end), which must contain at least two values. */
+export function locateStep(values: readonly number[], start: number, end: number): number {
   const likelihoods = likelihoodsOf(values.slice(start, end))
-  const indexAt = (offset: number) => start + 1 + offset
   const windows = likelihoods.map((_, middle) =>
     sumSimple(likelihoods.slice(Math.max(0, middle - HALF_WINDOW), middle + HALF_WINDOW + 1)),
   )
   const likeliest = windows.indexOf(Math.max(...windows))
   const from = Math.max(0, likeliest - HALF_WINDOW)
-  return {
-    index: indexAt(from + quantileOf(likelihoods.slice(from, likeliest + HALF_WINDOW + 1), 0.5)),
-    range: [indexAt(quantileOf(likelihoods, TAIL)), indexAt(quantileOf(likelihoods, 1 - TAIL))],
-  }
+  return start + 1 + from + medianOf(likelihoods.slice(from, likeliest + HALF_WINDOW + 1))
 }
 
-/** The first position at which the cumulative likelihood reaches `share` of the total. */
-function quantileOf(likelihoods: readonly number[], share: number): number {
-  const rank = share * sumSimple(likelihoods)
+/** The first position at which the cumulative likelihood reaches half of the total. */
+function medianOf(likelihoods: readonly number[]): number {
+  const rank = sumSimple(likelihoods) / 2
   let below = 0
   return likelihoods.findIndex((each) => {
     below += each

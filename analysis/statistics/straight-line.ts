@@ -2,9 +2,8 @@
 import { linearRegression, sum, sumNthPowerDeviations } from 'simple-statistics'
 
 export type StraightLine = {
-  /** The height of the line at the first value, and at the last. */
+  /** The height of the line at the first value. */
   readonly first: number
-  readonly last: number
   /** The sum of the squared distances between the values and the line. */
   readonly squares: number
 }
@@ -13,7 +12,6 @@ export function straightLine(values: readonly number[]): StraightLine {
   const { m: slope, b: first } = linearRegression(values.map((value, index) => [index, value]))
   return {
     first,
-    last: first + slope * (values.length - 1),
     squares: sum(values.map((value, index) => (value - first - slope * index) ** 2)),
   }
 }

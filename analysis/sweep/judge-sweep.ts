@@ -4,7 +4,7 @@ import type { Question } from '../judgement/decide.ts'
 import { isCrashKind } from '../judgement/failures/failure.ts'
 import { evidenceFor, usableRun } from '../records/evidence.ts'
 import type { FailureCount } from '../records/failures.ts'
-import { RUN_GATES } from '../run/judge-run.ts'
+import { runExitCodes } from '../run/judge-run.ts'
 
 export type SweepFacts = {
   /** The names of the configurations that have no usable run. */
@@ -26,6 +26,14 @@ export function sweepQuestion(facts: SweepFacts, lead: Question = { evidence: []
   const hasCrash = failures.some(
     ({ exited, shown = [] }) => exited > 0 || shown.some(({ kind }) => isCrashKind(kind)),
   )
+  const findings = [
+    failures.length > 0 && (hasCrash ? 'exit' : 'configuration-failed'),
+    facts.hasMissedThreshold && 'thresholds-missed',
+    facts.hasDoubtfulRuns && 'doubtful-runs',
+    ...(lead.findings ?? []),
+  ] as const
+  // Runs that were not made are missing evidence, and no failure of the subject.
+  const ofPlan = [isInterrupted && 'interrupted', hasLostTrial && 'unfinished'] as const
   return {
     evidence: [
       usableRun(usableRuns),
@@ -33,14 +41,10 @@ export function sweepQuestion(facts: SweepFacts, lead: Question = { evidence: []
       evidenceFor('the rest of the planned runs', !hasLostTrial && !isInterrupted),
       ...lead.evidence,
     ],
-    findings: [
-      isInterrupted && 'stopped',
-      failures.length > 0 && (hasCrash ? 'exit' : 'configuration-failed'),
-      hasLostTrial && 'trial-lost',
-      facts.hasMissedThreshold && 'thresholds-missed',
-      facts.hasDoubtfulRuns && 'doubtful-runs',
-      ...(lead.findings ?? []),
-    ],
-    gates: RUN_GATES,
+    findings,
+    exitCodes: runExitCodes(
+      [...ofPlan, ...findings].flatMap((code) => code || []),
+      usableRuns > 0,
+    ),
   }
 }

@@ -39,7 +39,7 @@ export type RunsFigureName =
       | 'updatesMissed'
       | 'updateBytes'
     )
-  | ('cpuPerReplaced' | 'backlog' | 'changesPerSecondMax' | 'joinCpu' | 'restMemory' | 'peakMemory')
+  | ('cpuPerReplaced' | 'backlog' | 'joinCpu' | 'restMemory' | 'peakMemory')
   | ('capacityPerSecond' | 'load')
 
 export const RUNS_FIGURES: Readonly<Record<string, Definition>> = Object.fromEntries(

@@ -11,7 +11,7 @@ import { soughtFailure } from '../../analysis/bisect/failure-search.ts'
 import { CommitGraph, GOOD } from '../../analysis/bisect/graph.ts'
 import { profileDiffOf } from '../../analysis/compare/changes/function-changes.ts'
 import { trialChanges } from '../../analysis/compare/changes/trial-changes.ts'
-import { unjudgedRequests } from '../../analysis/compare/judgement/other-requests.ts'
+import { unjudgedRequests } from '../../analysis/compare/judgement/replies.ts'
 import { BLOCKS_MIN } from '../../analysis/compare/metrics/judge.ts'
 import { withCause } from '../../analysis/compare/tail/tail-cause.ts'
 import type { Document } from '../../analysis/documents/document.ts'
@@ -25,6 +25,7 @@ import type { Bisection } from '../../analysis/records/bisection.ts'
 import type { InvalidRuns } from '../../analysis/records/cpu-delay.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import { TAIL_METRIC } from '../../analysis/records/tail.ts'
+import type { Revision } from '../building/checkout/revision.ts'
 import {
   type BlockSet,
   comparedRuns,
@@ -38,7 +39,7 @@ import {
 import { measureFirstRound } from '../compare/blocks/first-round.ts'
 import { BlockRunner } from '../compare/blocks/run-blocks.ts'
 import { asSizedBefore, beforeSizing, withFastProbes } from '../compare/blocks/sizing.ts'
-import { noteFormerTiming, withStoredTiming } from '../compare/resume.ts'
+import { withStoredWarmup } from '../compare/resume.ts'
 import { idleMark, ratesAssuming, shortageWarnings } from '../compare/sides.ts'
 import { explainSides, storedExplanation } from '../compare/traced-trials/explain-sides.ts'
 import { requireWritableFolder } from '../machine/files/writable.ts'
@@ -49,14 +50,13 @@ import {
   storedOptions,
   withWarmup,
 } from '../measurements/block-run-options.ts'
-import { proveWithBase } from '../measurements/building/base-recipe.ts'
-import { checkContract } from '../measurements/building/check-contract.ts'
-import { announceNetwork, requireNetworkOfRuns } from '../measurements/building/network-needs.ts'
-import type { Revision } from '../measurements/building/revision.ts'
-import { type Build, buildSide, refuseOverwritten } from '../measurements/building/side.ts'
 import type { Context } from '../measurements/experiment/engine.ts'
 import { differences, refuseChanges } from '../measurements/experiment/storage.ts'
 import { seedOf } from '../measurements/experiment/trial.ts'
+import { proveWithBase } from '../measurements/sides/base-recipe.ts'
+import { checkContract } from '../measurements/sides/check-contract.ts'
+import { announceNetwork, requireNetworkOfRuns } from '../measurements/sides/network-needs.ts'
+import { type Build, buildSide, refuseOverwritten } from '../measurements/sides/side.ts'
 import { writeResultPage } from '../pages/write-report.ts'
 import { clusterNeeds, refuseSetup } from '../run/scenarios/planned-scenario.ts'
 import { BISECTION_FILE, findMeasurement, recordedFolders } from '../store/recorded-folders.ts'
@@ -225,9 +225,8 @@ async function openSearch(
   const unsizedOptions = sizing
     ? beforeSizing(request.runOptions, sizing, settings)
     : request.runOptions
-  if (stored) noteFormerTiming(unsizedOptions, stored.options, observer)
   const options = stored
-    ? asSizedBefore(withStoredTiming(unsizedOptions, stored.options), sizing ?? [], stored.options)
+    ? asSizedBefore(withStoredWarmup(unsizedOptions, stored.options), sizing ?? [], stored.options)
     : unsizedOptions
   const newBisection: Bisection = {
     ...range,
@@ -246,7 +245,8 @@ async function openSearch(
   await requireNetworkOfRuns([good], options, request)
   const base = await buildCommit({ ...request, settings }, good)
   await announceNetwork([base.program], { ...request, runOptions: options })
-  await proveWithBase([base], { ...request, runOptions: options })
+  const needsEvents = !sizing || !!options.updates || !!options.peers
+  await proveWithBase([base], { ...request, runOptions: options }, { needsEvents })
   const runOptions = withWarmup(options, [base.program], note)
   await checkContract(base, runOptions, signal)
   bisection.options = storedOptions(runOptions)
@@ -301,19 +301,14 @@ async function prepareCommit(
   const { revision } = candidate
   const id = basename(folder)
   const stored = holdsBlocks(folder) ? (await storedPlan(folder, dirname(folder))).set : undefined
-  // If an earlier step has needed larger clusters, so does this one.
-  const sizes = (await stepsIn(dirname(folder))).map(({ set }) => Number(set.options['nodes']))
-  const nodes = Math.max(request.runOptions.nodes, ...sizes)
   // A commit may need a longer warm-up than GOOD. Both sides of its blocks then get that.
   const runOptions = stored
     ? asSizedBefore(
-        withStoredTiming(request.runOptions, stored.options),
+        withStoredWarmup(request.runOptions, stored.options),
         sizing ?? [],
         stored.options,
       )
-    : withWarmup({ ...request.runOptions, nodes }, [candidate.program], (text) =>
-        observer.note(text),
-      )
+    : withWarmup(request.runOptions, [candidate.program], (text) => observer.note(text))
   await checkContract(candidate, runOptions, signal)
   const set: BlockSet = stored ?? {
     schemaVersion: 1,
@@ -327,8 +322,6 @@ async function prepareCommit(
     options: storedOptions(runOptions),
     blocks: [],
   }
-  // Earlier releases stopped a commit's blocks by the rule of a comparison.
-  delete set.stopped
   const tracesDir = join(runOptions.tracesDir, bisection.id, id)
   const draft = {
     id: bisection.id,
@@ -338,11 +331,13 @@ async function prepareCommit(
     builds: { base, candidate },
     runOptions,
   }
-  const fitting = sizing && { sizing, metrics: [request.metric.id] }
+  // The first step chooses what all others follow.
+  const ignoresTail = bisection.steps.length > 0 && bisection.metric === 'rtt.p50'
+  const fitting = sizing && { sizing, metrics: [request.metric.id], ignoresTail }
   const [blocksMax = 1] = bisection.looks
   const first =
     fitting && set.blocks.length === 0
-      ? await measureFirstRound(draft, { ...fitting, blocksMax }, request)
+      ? await measureFirstRound(draft, { ...fitting, blocksMax, mayStop: true }, request)
       : undefined
   const runner = new BlockRunner(first?.pairing ?? draft, request, {
     fitting,

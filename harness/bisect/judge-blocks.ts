@@ -14,7 +14,6 @@ import {
   type SearchedRun,
   shows,
   startsFailing,
-  withoutFormerNames,
 } from '../../analysis/bisect/failure-search.ts'
 import { decideTail } from '../../analysis/bisect/tail-step.ts'
 import { tailPairs } from '../../analysis/compare/tail/slow-shares.ts'
@@ -39,6 +38,7 @@ import type { FailedRun } from '../../analysis/records/failures.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { TAIL_METRIC } from '../../analysis/records/tail.ts'
 import type { Proportion } from '../../analysis/statistics/fisher.ts'
+import { UnmeasurableError } from '../building/checkout/build-checkout.ts'
 import {
   comparedRuns,
   isComplete,
@@ -46,7 +46,6 @@ import {
   type MeasuredBlocks,
 } from '../compare/blocks/block-set.ts'
 import { UserError } from '../machine/errors.ts'
-import { UnmeasurableError } from '../measurements/building/build-checkout.ts'
 import type { SideName } from '../measurements/side-names.ts'
 
 /** A step, and what the first step chooses for all others. */
@@ -139,8 +138,7 @@ function judgeFailures(
   })
   // A run that failed may have ended before it could log the error.
   const runsAt = (side: SideName): SearchedRun[] => {
-    const all = outcomes[side].map(searchedRun)
-    if (!error) return bisection.signatures && !bisection.sought ? all : all.map(withoutFormerNames)
+    if (!error) return outcomes[side].map(searchedRun)
     const usable = blocks.flatMap((block) => block[side] ?? [])
     const failed = outcomes[side].filter(Boolean).map(() => ({ shown: [], isCutShort: true }))
     return [...usable.map(logged), ...failed]

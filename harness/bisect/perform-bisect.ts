@@ -11,7 +11,6 @@ import {
   usualMetrics,
 } from '../../analysis/metrics/catalogue.ts'
 import type { Bisection } from '../../analysis/records/bisection.ts'
-import { currentName } from '../../analysis/records/former-names.ts'
 import { TAIL_METRIC } from '../../analysis/records/tail.ts'
 import { refuseUnmeasurable } from '../compare/blocks/refuse-metrics.ts'
 import { costOption, costSubjectsFrom } from '../compare/cost-options.ts'
@@ -39,10 +38,7 @@ import type { BisectRequest } from './bisect.ts'
 import type { CostBisectRequest } from './bisect-cost.ts'
 import { caseOptions, performCaseBisect } from './case/perform-case-bisect.ts'
 
-const metric = choice(
-  [...METRICS, { id: TAIL_METRIC }, ...COST_METRICS].map(({ id }) => id),
-  currentName,
-)
+const metric = choice([...METRICS, { id: TAIL_METRIC }, ...COST_METRICS].map(({ id }) => id))
 
 export const bisectOptions = {
   metric: metric(
@@ -81,8 +77,6 @@ const COST_RUNS_MAX = 12
 
 const BISECT: MeasurementKind = {
   command: 'bisect',
-  options: bisectOptions,
-  hasOwnPlan: true,
   find: (name, resultsDir) => findMeasurement(name, resultsDir, BISECTION_FILE),
 }
 
@@ -124,7 +118,6 @@ export async function performBisect(
   return { result, folder: resumeFrom ?? join(request.runOptions.resultsDir, result.id) }
 }
 
-/** A user's scenario may have an option named `cost`, whose value is a number. */
 function isForCost(input: Input = {}): boolean {
   return input['cost'] === true || costMetricNamed(String(input['metric'])) !== undefined
 }

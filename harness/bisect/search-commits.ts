@@ -1,25 +1,24 @@
 /** The binary search that all bisections share. Every verdict is saved before the next commit is built. */
 
 import { join } from 'node:path'
-import { stepTextIn } from '../../analysis/bisect/bisection-document.ts'
+import { stepText } from '../../analysis/bisect/bisection-document.ts'
 import { decideBisection } from '../../analysis/bisect/bisection-verdict.ts'
 import { conclude, halve, locationOf } from '../../analysis/bisect/conclude.ts'
 import { type Look, planLooks } from '../../analysis/bisect/decide.ts'
-import { soughtFailure } from '../../analysis/bisect/failure-search.ts'
 import type { Text } from '../../analysis/documents/document.ts'
 import { plural } from '../../analysis/formatting/format.ts'
 import { describeRelation, relatePrograms } from '../../analysis/metrics/program-relation.ts'
 import type { Bisection, BisectionCommit, BisectionStep } from '../../analysis/records/bisection.ts'
 import { parseBisection } from '../../analysis/records/bisection.ts'
+import { UnmeasurableError } from '../building/checkout/build-checkout.ts'
+import { type CommitRange, commitsBetween } from '../building/checkout/commits.ts'
+import { type Revision, resolveRevision } from '../building/checkout/revision.ts'
 import { repositoryAt } from '../machine/git.ts'
 import { upgradedOptions } from '../measurements/block-run-options.ts'
-import { UnmeasurableError } from '../measurements/building/build-checkout.ts'
-import { type CommitRange, commitsBetween } from '../measurements/building/commits.ts'
-import { areInterchangeable } from '../measurements/building/identical-builds.ts'
-import { type Revision, resolveRevision } from '../measurements/building/revision.ts'
-import { type Build, refuseOverwritten } from '../measurements/building/side.ts'
 import type { Context } from '../measurements/experiment/engine.ts'
 import { type Conditions, pinConditions } from '../measurements/experiment/storage.ts'
+import { areInterchangeable } from '../measurements/sides/identical-builds.ts'
+import { type Build, refuseOverwritten } from '../measurements/sides/side.ts'
 import { readJson, writeStored } from '../store/json-files.ts'
 import { BISECTION_FILE } from '../store/recorded-folders.ts'
 import { newId } from '../store/run-id.ts'
@@ -77,7 +76,7 @@ export async function driveBisection<M extends Measurer>(
   open: (range: OpenedRange) => Promise<M>,
 ): Promise<M & { readonly folder: string }> {
   const opened = await openRange(request.repositoryFolder ?? process.cwd(), request)
-  const stored = resumed ? reopened(await readBisection(resumed), opened.range) : undefined
+  const stored = resumed ? reopened(await readBisection(resumed)) : undefined
   const measurer = await open({ ...opened, stored })
   const { bisection, pinned } = measurer
   const folder = resumed ?? join(resultsDir, bisection.id)
@@ -134,18 +133,8 @@ export async function openRange(
   return { good, range, contents }
 }
 
-/** Prepares a stored bisection for more steps. Earlier releases stored only first parents, so the graph is replaced. */
-export function reopened(
-  stored: Bisection,
-  range: Pick<Bisection, 'commits' | 'bases'>,
-): Bisection {
-  const { reason: _, oldBase: __, ...kept } = stored
-  const search = { ...kept, commits: range.commits, ...(range.bases && { bases: range.bases }) }
-  // They also counted failures of every kind together. Such steps are judged again, from their stored runs.
-  const lacksSignatures = (search.case || soughtFailure(search.steps)) && !search.signatures
-  if (lacksSignatures && conclude(search).outcome === 'interrupted') search.steps = []
-  // A search that an earlier release left unfinished is confirmed as a new one is.
-  if (conclude(search).outcome === 'interrupted') search.reverts ??= {}
+/** Prepares a stored bisection for more steps. */
+export function reopened({ reason: _, oldBase: __, ...search }: Bisection): Bisection {
   return { ...search, ...conclude(search) }
 }
 
@@ -247,5 +236,5 @@ function stepLine(step: BisectionStep, bisection: Bisection): Text {
     ? `; about ${plural(locationOf(bisection).stepsLeft, 'commit')} to go`
     : ''
   const name = { text: `${step.sha.slice(0, 8)} ${subject}`, look: 'strong' } as const
-  return [name, ': ', ...[stepTextIn(step, bisection.unit)].flat(), remainingText]
+  return [name, ': ', ...[stepText(step, bisection.unit)].flat(), remainingText]
 }

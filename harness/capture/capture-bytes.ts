@@ -10,7 +10,8 @@ import { constants, createGunzip, gunzipSync } from 'node:zlib'
 import { shellWord } from '../../analysis/formatting/shell-word.ts'
 import { messageOf, systemCode, UserError } from '../machine/errors.ts'
 
-const CHUNK_BYTES = 256 * 1024
+/** V8 maps memory for each string of over 128 KiB, which makes decoding larger chunks slower. */
+const CHUNK_BYTES = 64 * 1024
 /** After this many chunks the event loop gets a turn, so that Ctrl-C is handled. */
 const CHUNKS_PER_TURN = 64
 const GZIP = [0x1f, 0x8b] as const

@@ -1,9 +1,9 @@
-/** Reads a text file that a profiling tool wrote: plain or gzipped, in any encoding, or `-` for standard input. */
+/** Reads a text file that a profiling tool wrote: plain or gzipped, or `-` for standard input. */
 import { basename } from 'node:path'
 import type { Readable } from 'node:stream'
 import { formatBytes } from '../../analysis/formatting/format.ts'
-import { PastedText, type PasteOptions } from '../../analysis/readers/pasted-text.ts'
-import { TextNormalizer } from '../../analysis/records/text-decoding.ts'
+import type { PasteOptions } from '../../analysis/readers/pasted-text.ts'
+import { PlainText } from '../../analysis/readers/plain-text.ts'
 import { UserError } from '../machine/errors.ts'
 import { refuse } from '../machine/option.ts'
 import { captureBytes, DamagedArchive } from './capture-bytes.ts'
@@ -24,12 +24,9 @@ export async function* textChunks(
   chunks: AsyncIterable<Uint8Array>,
   options?: PasteOptions,
 ): AsyncGenerator<string, void> {
-  const normalizer = new TextNormalizer()
-  const pasted = new PastedText(options)
-  const decoder = new TextDecoder()
-  const decode = (bytes: Uint8Array) => decoder.decode(bytes, { stream: true })
-  for await (const chunk of chunks) yield decode(pasted.push(normalizer.push(chunk)))
-  yield decode(pasted.push(normalizer.end())) + decoder.decode(pasted.end())
+  const text = new PlainText(options)
+  for await (const chunk of chunks) yield text.push(chunk)
+  yield text.end()
 }
 
 export async function* inputBytes(path: string, stdin?: Readable): AsyncGenerator<Buffer, void> {

@@ -69,7 +69,7 @@ export async function planLoopback(
 }
 
 function whyNot(name: CaseName | typeof RANDOM, isUncaptured: boolean): string | undefined {
-  if (name === RANDOM || CASES[name].conditions !== undefined)
+  if (name === RANDOM || CASES[name].injectsNetworkFaults)
     return 'injects network faults, which need the virtual network'
   return CASES[name].judgesTraffic && isUncaptured
     ? 'judges traffic, which cannot be counted here'

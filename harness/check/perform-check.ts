@@ -6,15 +6,16 @@ import { CASE_MEMBERS, CASE_NAMES, RANDOM } from '../../analysis/conformance/gua
 import { findingsOfCommits } from '../../analysis/metrics/commit-settings.ts'
 import { refuseUnwritable } from '../machine/files/writable.ts'
 import { type Input, readOptions, refuse, withDefaults } from '../machine/option.ts'
-import { requireNetwork } from '../measurements/building/network-needs.ts'
 import type { Context } from '../measurements/experiment/engine.ts'
 import { MeasurementHandle, type MeasurementKind } from '../measurements/measurement.ts'
 import type { Session } from '../measurements/session.ts'
+import { requireNetwork } from '../measurements/sides/network-needs.ts'
 import { exportTo } from '../pages/export-file.ts'
 import { settingsRequest } from '../run/options/protocol.ts'
 import { openMeasured } from '../run/options/subject.ts'
 import { foldersOf } from '../store/out-folders.ts'
 import { CHECK_FILE, findMeasurement } from '../store/recorded-folders.ts'
+import { resolveSubject } from '../subjects/default-subject.ts'
 import { ALL_REPORTS, requireReports } from '../subjects/membership-reports.ts'
 import { pinnedSpec } from '../subjects/pinned-spec.ts'
 import type { SettingsRequest } from '../subjects/settings.ts'
@@ -38,7 +39,6 @@ type CheckedSubject = Subject & { readonly run: Omit<CheckPlan['run'], 'seed' | 
 
 const CHECK: MeasurementKind = {
   command: 'check',
-  options: checkOptions,
   find: (name, resultsDir) => findMeasurement(name, resultsDir, CHECK_FILE),
 }
 
@@ -52,9 +52,14 @@ export async function performCheck(
     subjectArgument === undefined ? [] : [subjectArgument],
     callerInput,
   )
-  const spec = owner.subject((text) => session.note(text))
+  const note = (text: string): void => session.note(text)
   const { input } = owner
   const given = readOptions(checkOptions, input)
+  const spec =
+    owner.resumed || given.simulate
+      ? owner.subject(note)
+      : (await resolveSubject(subjectArgument, input, note)).spec
+  if (spec !== undefined) owner.args = [spec]
   const { junit, seed, jobs, attempts, out } = withDefaults(checkOptions, given)
   owner.pin({ seed })
   if (NAMED_CASES.some((name) => name === spec)) {

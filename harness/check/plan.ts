@@ -71,16 +71,12 @@ const NO_TRAFFIC = "The built-in agent's simulation does not record traffic over
  * agent.
  */
 export function simulationOf(
-  simulator: Pick<LibrarySimulator, 'isRepeatable' | 'notes' | 'unsupported'> | undefined,
+  simulator: Pick<LibrarySimulator, 'isRepeatable' | 'notes'> | undefined,
   runs: number,
 ): Simulation {
-  const unmodelled = Object.entries(CASES).flatMap(([name, { conditions = [], judgesTraffic }]) => {
-    if (simulator === undefined) return judgesTraffic ? [[name, NO_TRAFFIC]] : []
-    const unsupportedConditions = conditions.filter((one) => simulator.unsupported?.includes(one))
-    return unsupportedConditions.length === 0
-      ? []
-      : [[name, `The simulator lacks: ${unsupportedConditions.join(', ')}`]]
-  })
+  const unmodelled = Object.entries(CASES).flatMap(([name, { judgesTraffic }]) =>
+    simulator === undefined && judgesTraffic ? [[name, NO_TRAFFIC]] : [],
+  )
   const { isRepeatable = true, notes = [`${NO_TRAFFIC}, so no case can find a flood.`] } =
     simulator ?? {}
   return { runs, isRepeatable, notes, unmodelled: Object.fromEntries(unmodelled) }

@@ -25,8 +25,7 @@ export interface Case {
   readonly isSlow?: boolean
   /** The case isolates a member and does not require it to rejoin. */
   readonly mayEndSplit?: boolean
-  /** The network conditions that the case injects. A simulator that lacks any of them does not run the case. */
-  readonly conditions?: readonly (keyof Conditions)[]
+  readonly injectsNetworkFaults?: true
   /** The case has an expectation about traffic, which not every simulation records. */
   readonly judgesTraffic?: boolean
   run(trial: CaseDriver): Promise<void>
@@ -203,7 +202,11 @@ export function caseScenario(
   }
   return {
     summary: testCase.summary,
-    needs: [...(testCase.conditions ? (['network'] as const) : []), 'processes', 'timeline'],
+    needs: [
+      ...(testCase.injectsNetworkFaults ? (['network'] as const) : []),
+      'processes',
+      'timeline',
+    ],
     async run(stage) {
       const trial = new CaseDriver(stage, limits)
       // The run has already waited for the cluster to form.

@@ -18,6 +18,9 @@ async function start([command = '', ...args]: readonly string[]): Promise<void> 
   const { compileCache } = await import('../machine/files/user-cache.ts')
   // Shortens later starts. Node 20 has no compile cache, and an unwritable folder only disables it.
   process.getBuiltinModule('node:module').enableCompileCache?.(compileCache())
+  // Earlier versions left the cache open, and so does Node when it creates it.
+  const { keepPrivate } = await import('../machine/files/private-cache.ts')
+  keepPrivate()
   const isHelp = args.some((word) => ['--help', '-h'].includes(word))
   if (mayBeOutdated(command, isHelp) && (await startNewerBuild())) return
   // packaging/bundle-commands.ts has the same commands. A bundle cannot print help.

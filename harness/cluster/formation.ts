@@ -55,7 +55,7 @@ const CONVERGENCE_SLACK_MS = 15_000
 const CONVERGENCE_MS_PER_MEMBER = 200
 const FIRST_SYNC_MS_MAX = 60_000
 /** When the sockets of a cluster that has not converged are first read. Members whose packets cannot be seen get this long to join. */
-const FIRST_LOOK_MS = 1000
+export const FIRST_LOOK_MS = 1000
 const CONTACT_POLL_MS = 500
 const EXIT_MS_MAX = 1000
 const REDUCE_LOAD =
@@ -85,11 +85,12 @@ export async function awaitFormation(
   forming: Forming,
 ): Promise<Formation> {
   const { deadlineMs, signal, networkLost, program } = forming
-  const reportsJoins = cluster.slots.length < 2 || cluster.awaitsJoins
+  // Members whose `ready` was only a log line turn out to report none while we wait.
+  const reportsJoins = (): boolean => cluster.slots.length < 2 || cluster.awaitsJoins
   let atNs: number | undefined
   const isDecided = (): boolean => {
     // Saved at once, because the next update in the same line may undo it.
-    if (reportsJoins) atNs ??= cluster.views.agreedSinceNs
+    if (reportsJoins()) atNs ??= cluster.views.agreedSinceNs
     return atNs !== undefined || cluster.brokenBy !== undefined
   }
   const stop = AbortSignal.any([signal, networkLost])
@@ -99,15 +100,13 @@ export async function awaitFormation(
     const binding = unreachableBinding(await readSockets(cluster, forming))
     if (binding !== undefined && !isDecided()) return unreachable(binding)
     const leftMs = deadlineMs - FIRST_LOOK_MS
-    if (reportsJoins) await endsWithin(leftMs)
-    else {
-      for (let waitedMs = 0; waitedMs < leftMs; waitedMs += CONTACT_POLL_MS) {
-        const haveMet =
-          haveConverged(cluster) || (doAllSend(await readNetworkEvidence(cluster, forming)) ?? true)
-        if (haveMet && !isDecided())
-          return { kind: 'unobserved', contactMs: waitedMs + CONTACT_POLL_MS }
-        if (await endsWithin(CONTACT_POLL_MS)) break
-      }
+    for (let waitedMs = 0; waitedMs < leftMs; waitedMs += CONTACT_POLL_MS) {
+      const haveMet =
+        !reportsJoins() &&
+        (haveConverged(cluster) || (doAllSend(await readNetworkEvidence(cluster, forming)) ?? true))
+      if (haveMet && !isDecided())
+        return { kind: 'unobserved', contactMs: waitedMs + CONTACT_POLL_MS }
+      if (await endsWithin(CONTACT_POLL_MS)) break
     }
   }
   if (networkLost.aborted)
@@ -119,7 +118,7 @@ export async function awaitFormation(
     return await explainFailure(cluster, forming)
   }
   if (atNs !== undefined) return { kind: 'converged', atNs }
-  if (!reportsJoins) return await withoutContact(cluster, forming)
+  if (!reportsJoins()) return await withoutContact(cluster, forming)
   const { views, running } = cluster
   const { description, advice: viewsAdvice = null } = describeViews(views, running)
   const advice = (await diagnoseCluster(cluster, forming)) ?? viewsAdvice

@@ -14,6 +14,7 @@ import { Capture } from '../machine/files/capture.ts'
 import { removeLeftovers } from '../machine/files/write.ts'
 import { DEFAULT_BASE_PORT } from '../machine/ports.ts'
 import { pidsOfTree } from '../machine/process-tree.ts'
+import { adviseRoot } from '../machine/rights/root-advice.ts'
 import { NEVER } from '../machine/wait.ts'
 import { LoopbackNetwork } from '../network/loopback-network.ts'
 import type { ObservedNetwork } from '../network/observed-network.ts'
@@ -43,15 +44,14 @@ import { unreachedMembers } from './processes/member-pid.ts'
 import { PhantomMembers } from './processes/phantom-members.ts'
 import { ProcessCluster, REPORT_MS_MAX } from './processes/process-cluster.ts'
 import { launchedFor, type ToolLaunch, traceable, variablesFor } from './processes/tool-launch.ts'
-import { chooseNetwork, recipeOf } from './recipe/choose-network.ts'
 import { seedFindings } from './recipe/failure-text.ts'
-import { addressingOf, isVirtualIn, type Recipe } from './recipe/recipe.ts'
+import { addressingOf, type CompleteRecipe } from './recipe/recipe.ts'
 import type { Trial } from './recipe/trial.ts'
-import { adviseRoot } from './root-advice.ts'
 
 type RequiredOption = 'program' | 'protocol' | 'nodes' | 'seed' | 'signal'
 type DerivedOption =
   | 'place'
+  | 'basePort'
   | 'addresses'
   | 'keyFile'
   | 'packetObserver'
@@ -63,17 +63,15 @@ type DerivedOption =
 
 export type ClusterSpec = Pick<ClusterOptions, RequiredOption> &
   Partial<Omit<ClusterOptions, RequiredOption | DerivedOption>> & {
-    /** True gives each member a host in a virtual network, and false a port on loopback. Default: see `chooseNetwork`. */
-    readonly isVirtual?: boolean | undefined
-    /** Default: that of `trial`, or else the program's settled one. */
-    readonly recipe?: Recipe | undefined
+    /** From `completeRecipe`. */
+    readonly recipe: CompleteRecipe
     /** Set if the cluster tries a row of `withRecipe`. */
     readonly trial?: Trial | undefined
     /** For a virtual network. Default: the kernel if it can, and otherwise the switch. */
     readonly forwarding?: Forwarding | undefined
     readonly mutations?: NetworkOptions['mutations']
     readonly neighbourhood?: NetworkOptions['neighbourhood']
-    /** Scripted peers, which are then `cluster.peers`. They imply a virtual network, without a packet observer. */
+    /** Scripted peers, which are then `cluster.peers`. They need a virtual network, which then has no packet observer. */
     readonly peers?: PeersPlan | undefined
     /** Default: this machine. */
     readonly hosts?: Hosts | undefined
@@ -173,18 +171,14 @@ export async function startCluster(
   observer: ClusterObserver = {},
 ): Promise<StartedCluster> {
   spec.peers?.refuseImpossible(spec)
-  const { program, hosts, trial, launch = {} } = spec
+  const { program, recipe, hosts, trial, launch = {} } = spec
   await using resources = new AsyncDisposableStack()
   const probes: ProbeLog = new ProbeLog(
     () => cluster.report(REPORT_MS_MAX, NEVER),
     () => cycleOrigin(packetObserver),
     () => packetObserver?.assumptions ?? [],
   )
-  const { recipe, place, loopback, network, packetObserver } = await openNetwork(
-    spec,
-    probes,
-    resources,
-  )
+  const { place, loopback, network, packetObserver } = await openNetwork(spec, probes, resources)
   const networkLost = new AbortController()
   network?.failed.catch((error) => networkLost.abort(error))
   const environment = {
@@ -212,7 +206,7 @@ export async function startCluster(
   const ownObserver: ProcessObserver = {
     ended(process) {
       const exit = conductLog.takeEnd(process)
-      if (exit !== undefined && !exit.memory && !isForming && !program.isOurs) adviseRoot()
+      if (exit !== undefined && !exit.memory && !isForming && !program.isOurs) adviseRoot('member')
     },
     event({ pid }, event) {
       if (event.event === 'error') conductLog.takeError(event)
@@ -227,10 +221,11 @@ export async function startCluster(
     {
       ...spec,
       agentsPerProcess: spec.agentsPerProcess ?? 1,
-      basePort: spec.basePort,
+      basePort: recipe.basePort,
       spans: spec.spans ?? false,
       transport: spec.transport ?? 'auto',
-      program: spec.launch && hosts === undefined ? traceable(launched) : launched,
+      program:
+        spec.launch && !launch.isTimed && hosts === undefined ? traceable(launched) : launched,
       place,
       addresses,
       keyFile,
@@ -273,7 +268,7 @@ export async function startCluster(
   else if (!program.isOurs && hosts === undefined) {
     warnings.push(...(await unreachedMembers(cluster.slots)))
   }
-  if (formation.kind === 'broken' && !program.isOurs && !spec.signal.aborted) adviseRoot()
+  if (formation.kind === 'broken' && !program.isOurs && !spec.signal.aborted) adviseRoot('member')
   const breakdowns: Finding[] = []
   const noteAs = (code: FindingCode) => (error: unknown) =>
     breakdowns.push({ code, message: messageOf(error), advice: null })
@@ -308,7 +303,6 @@ export async function startCluster(
 }
 
 type Network = {
-  readonly recipe: Recipe
   readonly place: Place
   readonly loopback?: Loopback
   readonly network?: ObservedNetwork | undefined
@@ -321,17 +315,11 @@ async function openNetwork(
   probes: ProbeLog,
   resources: AsyncDisposableStack,
 ): Promise<Network> {
-  const { program, hosts, lastAddress, neighbourhood, basePort } = spec
-  const row = spec.recipe ?? spec.trial?.recipe
-  const recipeFor = (isVirtual: boolean): Recipe => row ?? recipeOf(program, { ...spec, isVirtual })
-  if (hosts !== undefined && !(spec.isVirtual ?? !program.isOurs)) {
-    const recipe = recipeFor(true)
-    return { recipe, place: hosts.place(portsOf(spec, recipe)?.(0)) }
-  }
-  const isVirtual = spec.peers || hosts ? true : ((row && isVirtualIn(row)) ?? spec.isVirtual)
-  const savesPackets = spec.packets?.path !== undefined
-  const { loopback } = await chooseNetwork({ program, isVirtual, savesPackets })
-  const recipe = recipeFor(loopback === undefined)
+  const { program, recipe, hosts, lastAddress, neighbourhood } = spec
+  const { basePort, network: chosen } = recipe
+  const portAt = portsOf(spec)
+  if (hosts !== undefined && chosen === 'hosts') return { place: hosts.place(portAt?.(0)) }
+  const loopback = chosen === 'virtual' || chosen === 'hosts' ? undefined : chosen
   const { step, ports = program.ports, hosts: ownHosts } = addressingOf(recipe)
   const onLoopback = {
     program: { name: program.name, ports },
@@ -344,13 +332,13 @@ async function openNetwork(
       lastAddress && program.isOurs
         ? loopbackEndingAt(lastAddress)
         : await loopbackPlace(onLoopback, undefined, resources)
-    return { recipe, place, loopback }
+    return { place, loopback }
   }
   const { packetObserver, ...capture } = observePackets(spec, probes)
   if (loopback !== undefined) {
     const network = resources.use(await LoopbackNetwork.open(loopback, capture, neighbourhood))
     const place = await loopbackPlace(onLoopback, network, resources)
-    return { recipe, place, loopback, network, packetObserver }
+    return { place, loopback, network, packetObserver }
   }
   const options: NetworkOptions = {
     ...capture,
@@ -361,19 +349,15 @@ async function openNetwork(
     forwarding: hosts === undefined ? (spec.forwarding ?? 'kernel') : 'switch',
   }
   const network = resources.use(await (hosts?.openNetwork(options) ?? VirtualNetwork.open(options)))
-  const portAt = portsOf(spec, recipe)
   const place = hosts?.place(portAt?.(0)) ?? virtualHosts(network, portAt)
-  return { recipe, place, network, packetObserver }
+  return { place, network, packetObserver }
 }
 
 /** The ports of members that have a host each. Undefined for the default. */
-function portsOf(
-  { program, basePort }: ClusterSpec,
-  recipe: Recipe,
-): ((index: number) => number) | undefined {
+function portsOf({ program, recipe }: ClusterSpec): ((index: number) => number) | undefined {
   const { ports, step, toldPorts } = addressingOf(recipe)
   if (toldPorts !== undefined) return ports
-  const first = basePort || (ports?.(0) ?? program.port)
+  const first = recipe.basePort || (ports?.(0) ?? program.port)
   if (recipe.ports?.step) return (index) => (first ?? DEFAULT_BASE_PORT) + step * index
   return first === undefined ? undefined : () => first
 }

@@ -1,4 +1,4 @@
-/** A cluster that instruments measure without a run record: for a capture, a cost run or an untimed trial. */
+/** A cluster that instruments measure without a run record: for a capture or a cost run. */
 import type { Conduct } from '../../analysis/records/conduct.ts'
 import {
   type ClusterObserver,

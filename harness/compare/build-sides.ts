@@ -1,9 +1,9 @@
 /** Builds the two sides of a comparison, and checks that their members can be measured. */
 import { inParallel } from '../cluster/processes/in-parallel.ts'
-import { buildPair } from '../measurements/building/build-pair.ts'
-import { checkContract } from '../measurements/building/check-contract.ts'
-import { requireNetworkOfRuns } from '../measurements/building/network-needs.ts'
 import { SIDES } from '../measurements/side-names.ts'
+import { buildPair } from '../measurements/sides/build-pair.ts'
+import { checkContract } from '../measurements/sides/check-contract.ts'
+import { requireNetworkOfRuns } from '../measurements/sides/network-needs.ts'
 import { clusterNeeds } from '../run/scenarios/planned-scenario.ts'
 import type { Sides } from './blocks/block-trials.ts'
 import type { Pairing } from './blocks/round.ts'

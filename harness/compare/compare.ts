@@ -9,7 +9,7 @@ import type { ComparisonReportInput } from '../../analysis/compare/report/compar
 import { neverStarts, quoteOf } from '../../analysis/judgement/failures/run-failures.ts'
 import type { Comparison } from '../../analysis/records/comparison.ts'
 import { interrupted, UserError } from '../machine/errors.ts'
-import { areIdentical } from '../measurements/building/identical-builds.ts'
+import { areIdentical } from '../measurements/sides/identical-builds.ts'
 import type { Destinations, WrittenReport } from '../pages/write-report.ts'
 import { comparisonFolder } from '../store/comparison-folder.ts'
 import { readBlocks, storedPlan } from './blocks/block-set.ts'
@@ -71,12 +71,12 @@ async function rereading({ sides, blocks }: LocatedSides, request: Request): Pro
 
 async function report(
   { sides, blocks, explanation, picture }: LocatedSides,
-  { runOptions, signal, needsProof }: Request,
+  { runOptions, signal }: Request,
   { folder, seed, criteria, noiseKey }: Reporting,
   destinations: Destinations,
 ): Promise<ComparisonResult> {
   const { resultsDir, tracesDir } = runOptions
-  const options = { ...criteria, seed, resultsDir, tracesDir, explanation, needsProof }
+  const options = { ...criteria, seed, resultsDir, tracesDir, explanation }
   const judged = await judgeSides(sides, folder, options)
   const { comparison } = judged
   const reportInput = { ...judged, profiles: picture ?? judged.profiles }

@@ -5,12 +5,12 @@
 
 import type { CostMeasurement } from '../../analysis/records/cost.ts'
 import type { ProfileDiff } from '../../analysis/stacks/diff-profiles.ts'
+import { describeRevision } from '../building/checkout/revision.ts'
 import { describeCluster, type OpenedCost } from '../cost/cost-setup.ts'
 import { CostFile } from '../cost/cost-store.ts'
 import { fitCopies } from '../cost/fit-copies.ts'
 import { COST_BUDGET_MS } from '../cost/measure-cost.ts'
 import { interrupted, UserError } from '../machine/errors.ts'
-import { describeRevision } from '../measurements/building/revision.ts'
 import { Deadline } from '../measurements/experiment/deadline.ts'
 import { roughly } from '../measurements/experiment/progress.ts'
 import { pinConditions } from '../measurements/experiment/storage.ts'

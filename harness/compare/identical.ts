@@ -1,9 +1,11 @@
 /** The result for two commits that build the same program. Nothing is measured, so its metrics have no values. */
 
+import { ruleOnStored } from '../../analysis/compare/judgement/former-comparison.ts'
 import { spreadOf } from '../../analysis/compare/metrics/compare-metric.ts'
 import type { ComparisonReportInput } from '../../analysis/compare/report/comparison-report-input.ts'
-import { decisionOf } from '../../analysis/compare/report/comparison-verdict.ts'
+import { withDecision } from '../../analysis/compare/report/comparison-verdict.ts'
 import { METRICS, usualMetrics } from '../../analysis/metrics/catalogue.ts'
+import { findingsOfIgnored } from '../../analysis/metrics/commit-settings.ts'
 import {
   type Comparison,
   type MetricComparison,
@@ -11,10 +13,9 @@ import {
 } from '../../analysis/records/comparison.ts'
 import { evidenceFor } from '../../analysis/records/evidence.ts'
 import type { Quantity } from '../../analysis/records/quantity.ts'
+import { describeRevision } from '../building/checkout/revision.ts'
 import { amongOf } from '../cost/cost-cluster.ts'
-import { changedPaths } from '../measurements/building/identical-builds.ts'
-import { findingsOfIgnored } from '../measurements/building/ignored-files.ts'
-import { describeRevision } from '../measurements/building/revision.ts'
+import { changedPaths } from '../measurements/sides/identical-builds.ts'
 import { findScenario } from '../run/scenarios/find-scenario.ts'
 import type { BuiltSides } from './build-sides.ts'
 import type { BuiltForCost } from './cost-question.ts'
@@ -70,7 +71,7 @@ export async function identicalReportInput(
     evidence: [evidenceFor('the same program on both sides', true)],
     warnings: findingsOfIgnored(Object.values(builds).flatMap(({ ignored = [] }) => ignored)),
   }
-  return reportWithoutRuns({ ...comparison, decision: decisionOf(comparison) }, builds)
+  return reportWithoutRuns(withDecision({ comparison, ruling: ruleOnStored(comparison) }), builds)
 }
 
 /** Programs that read the JSON find the metric where it would be after a measurement. */

@@ -1,7 +1,7 @@
 /** Judges two sides whose runs have been found or measured, and collects all that their report shows. */
 
 import { existsSync } from 'node:fs'
-import { dirname, join, relative } from 'node:path'
+import { join } from 'node:path'
 import { counterChanges } from '../../analysis/compare/changes/counter-changes.ts'
 import { profileDiffOf } from '../../analysis/compare/changes/function-changes.ts'
 import { rttCauseOf, rttChangeS } from '../../analysis/compare/changes/rtt-cause.ts'
@@ -10,14 +10,15 @@ import { trialChanges } from '../../analysis/compare/changes/trial-changes.ts'
 import { evidenceOfRuns } from '../../analysis/compare/judgement/comparison.ts'
 import { type CountedStage, countedStage } from '../../analysis/compare/judgement/counted-stage.ts'
 import {
+  type Decided,
   decideComparison,
   type StageResult,
 } from '../../analysis/compare/judgement/decide-comparison.ts'
 import { extraRowsOf } from '../../analysis/compare/judgement/extra-rows.ts'
 import { paceFromRtt } from '../../analysis/compare/judgement/faster-pace.ts'
 import { lowerThanRun } from '../../analysis/compare/judgement/lower-than-run.ts'
-import { otherRequestFindings } from '../../analysis/compare/judgement/other-requests.ts'
 import { refutedGrowth } from '../../analysis/compare/judgement/refuted-growth.ts'
+import { withReplyFindings } from '../../analysis/compare/judgement/replies.ts'
 import {
   isBesideThePoint,
   rttPreventedBy,
@@ -43,7 +44,6 @@ import {
 } from '../../analysis/compare/sections/plain-regressions.ts'
 import { compareTails } from '../../analysis/compare/tail/tail-row.ts'
 import { firstFew } from '../../analysis/formatting/format.ts'
-import { shellWord } from '../../analysis/formatting/shell-word.ts'
 import { blamedSide, withTrialFailures } from '../../analysis/judgement/failures/failed-runs.ts'
 import {
   type ComparisonEvidence,
@@ -53,7 +53,6 @@ import {
   findingsWithAdvice,
 } from '../../analysis/judgement/findings/assess-sides.ts'
 import { invalidRunWarnings } from '../../analysis/judgement/findings/invalid-runs.ts'
-import { MARGINS } from '../../analysis/judgement/margins.ts'
 import type { CompareOptions, Comparison } from '../../analysis/records/comparison.ts'
 import type { Explanation } from '../../analysis/records/explanation.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
@@ -85,8 +84,6 @@ export type JudgeOptions = Criteria & {
   readonly resultsDir: string
   readonly tracesDir: string
   readonly explanation?: Explanation | undefined
-  /** Equal counts then do not widen what the timings may leave open. */
-  readonly needsProof?: boolean | undefined
 }
 
 /** Warnings whose advice misleads when the cause is a lack of valid runs. */
@@ -101,8 +98,8 @@ const SYMPTOM_WARNING_CODES = [
 export async function judgeComparison(
   sides: ComparedSides,
   judgeOptions: JudgeOptions,
-): Promise<{ readonly comparison: Comparison; readonly counts: CountedStage | undefined }> {
-  const { base, candidate, all, counted, invalidRuns, shortfall } = sides
+): Promise<Decided & { readonly counts: CountedStage | undefined }> {
+  const { base, candidate, all, invalidRuns, shortfall } = sides
   const { explanation } = judgeOptions
   const options = await compareOptionsFor(sides, judgeOptions)
   const records = { base: recordsOf(base), candidate: recordsOf(candidate) }
@@ -113,21 +110,22 @@ export async function judgeComparison(
   const obstacle = rttPreventedBy(records, options.primary)
   const timed: StageResult = {
     required: [
-      ...evidenceOfRuns({ base: base.side, candidate: candidate.side }, values),
+      ...evidenceOfRuns(
+        { base: base.side, candidate: candidate.side },
+        { ...values, rttPreventedBy: obstacle },
+      ),
       ...timingEvidence(obstacle),
     ],
     findings: [
       ...(sides.findings ?? []),
-      ...withOneRttFinding(evidence.findings ?? [], records),
+      ...withReplyFindings(withOneRttFinding(evidence.findings ?? [], records), records),
       ...noiseFindings(values),
-      ...otherRequestFindings(values, records),
     ],
     failures: withTrialFailures(evidence.failures, explanation?.trials),
     // Neither a longer run nor another pattern would help, and the finding has the advice.
     shortfall: obstacle && sides.plan?.stopped === 'unmeasurable' ? UNTIMED : shortfall,
   }
   const stages = [timed, ...otherStages, { findings: findingsOfTrials(explanation?.trials) }]
-  const isBounded = counted && counts && !judgeOptions.needsProof && allowsBound(sides, counts)
   const unboundedMetrics = options.primary.filter((id) => !options.bounded?.includes(id))
   const unusedFloor = sides.isSelf
     ? []
@@ -146,9 +144,6 @@ export async function judgeComparison(
     ...(obstacle && { rttPreventedBy: obstacle }),
     ...(rttCause && { rttCause }),
     ...(explanation && !explanation.isMemoryOnly && { isTraced: true }),
-    ...(explanation?.isMemoryOnly &&
-      sides.plan && { causeCommand: resumeCommand(sides.plan.id, judgeOptions) }),
-    ...(isBounded && { timingBound: MARGINS.timingBound }),
     ...(sides.commits && { commits: sides.commits }),
     ...(sides.isSelf && { isSelf: true }),
     ...earlyAckMark(runs, options.primary),
@@ -164,13 +159,7 @@ export async function judgeComparison(
       ...(explanation?.warnings ?? []),
     ],
   }
-  const decided = decideComparison(withAssumptions(measured, runs), stages)
-  return { comparison: withDecision(decided), counts }
-}
-
-function resumeCommand(id: string, { resultsDir }: JudgeOptions): string {
-  const out = relative('.', dirname(resultsDir))
-  return `swimbench compare --resume ${id}${out === '' ? '' : ` --out ${shellWord(out)}`}`
+  return { ...decideComparison(withAssumptions(measured, runs), stages), counts }
 }
 
 type Judged = {
@@ -245,7 +234,7 @@ export async function judgeSides(
 ): Promise<ComparisonReportInput> {
   const { base, candidate } = sides
   const { explanation } = judgeOptions
-  const { comparison } = await judgeComparison(sides, judgeOptions)
+  const comparison = withDecision(await judgeComparison(sides, judgeOptions))
   const histograms = { base: await histogramsOf(base), candidate: await histogramsOf(candidate) }
   const rtts =
     histograms.base.length > 0 && histograms.candidate.length > 0 ? histograms : undefined
@@ -262,13 +251,6 @@ export async function judgeSides(
     profiles: explanation && profileDiffOf(explanation),
     ...changes,
   }
-}
-
-/** Beside counts that did not rise, timings that the default budget left open need only stay within a wider bound. */
-function allowsBound({ plan }: ComparedSides, { verdict }: CountedStage): boolean {
-  if (plan?.stopped === undefined || verdict === 'regression' || verdict === 'inconclusive')
-    return false
-  return plan.sequential?.budgetMs === undefined && plan.criteria?.margin === DEFAULT_MARGIN
 }
 
 function recordsOf({ stored }: ComparedSide): RunRecord[] {

@@ -1,8 +1,6 @@
 /** The stages of a timed comparison, in their order. Each stores its runs in the plan's folder, and makes only those that are missing. */
-import { availableParallelism } from 'node:os'
 import { rttChangeS } from '../../analysis/compare/changes/rtt-cause.ts'
 import { needsTracing } from '../../analysis/compare/judgement/counted-stage.ts'
-import { changeOfTime } from '../../analysis/compare/judgement/weigh-trials.ts'
 import { interimText } from '../../analysis/compare/report/comparison-verdict.ts'
 import type { StageName } from '../../analysis/compare/sections/checks.ts'
 import { outweighsMedian } from '../../analysis/compare/tail/tail-row.ts'
@@ -10,9 +8,8 @@ import { costMetricNamed } from '../../analysis/cost/metrics/cost-metrics.ts'
 import { isCandidateBroken } from '../../analysis/judgement/failures/failed-runs.ts'
 import type { Explanation } from '../../analysis/records/explanation.ts'
 import { withinDeadline } from '../measurements/experiment/deadline.ts'
-import { hadConflict, isComplete, type MeasuredBlocks } from './blocks/block-set.ts'
+import { hadConflict, isComplete } from './blocks/block-set.ts'
 import type { Sides } from './blocks/block-trials.ts'
-import type { FirstRoundRequest } from './blocks/first-round.ts'
 import { type Measured, measureBlocks } from './blocks/measure-blocks.ts'
 import type { Pairing } from './blocks/round.ts'
 import type { BuiltSides } from './build-sides.ts'
@@ -24,16 +21,8 @@ import { settleReports } from './settle-reports.ts'
 import type { ComparedSides } from './sides.ts'
 import { interruptedSides, type LocatedSides, locatedSides } from './staged-sides.ts'
 import { laterStagesMs, measureLaterStages, toExplain } from './stages.ts'
-import {
-  explainingMs,
-  explainSides,
-  startTrials,
-  type WaitingTrials,
-} from './traced-trials/explain-sides.ts'
-import { slowdownOf } from './traced-trials/slowdown.ts'
-
-/** Of all cores. */
-const LIGHT_MEMBER_SHARE = 0.005
+import { explainingMs, explainSides } from './traced-trials/explain-sides.ts'
+import { Tracing } from './traced-trials/tracing.ts'
 
 type Pairings = Partial<Record<StageName, Pairing>>
 
@@ -41,28 +30,22 @@ export async function measureStages(plan: Plan, built: BuiltSides): Promise<Loca
   await settleReports(built, plan)
   const counts = await countFirst(plan, built)
   const picture = counts.state === 'counted' ? counts.picture : undefined
-  await using resources = new AsyncDisposableStack()
-  let waiting: WaitingTrials | undefined
-  const blocks = await time(plan, built, counts, async (pairing) => {
-    // Counts or later stages may make these trials needless, or choose other ones.
-    if (!plan.explains || counts.state === 'counted' || plan.question.kind === 'all') return
-    const trials = resources.use(startTrials(pairing, plan))
-    waiting = trials
-    await trials.started
-    return {
-      async [Symbol.asyncDispose]() {
-        waiting = undefined
-        await trials[Symbol.asyncDispose]()
-      },
-    }
-  })
+  const { question, runOptions, observer } = plan
+  // Counts or later stages may make the tracing needless. The tools see only idle clusters of real members.
+  const isTracedFirst =
+    plan.explains &&
+    counts.state !== 'counted' &&
+    question.kind !== 'all' &&
+    !(runOptions.updates || runOptions.peers || runOptions.weather)
+  using tracing = isTracedFirst ? new Tracing(built, (text) => observer.note(text)) : undefined
+  const blocks = await time(plan, built, counts, tracing)
   if (!blocks?.blocks.length) return { ...(await interruptedSides(plan, built)), picture }
 
   const isSerial = plan.isSerial || hadConflict(blocks)
   const rest = { ...plan, isSerial, deadline: blocks.deadline }
   const pairings = await measureSections(rest, blocks)
   const located = await locatedSides(blocks)
-  const explanation = await trace(rest, located.sides, blocks, pairings, waiting)
+  const explanation = await trace(rest, located.sides, blocks, pairings)
   return { ...located, explanation: explanation ?? located.explanation, picture }
 }
 
@@ -71,18 +54,13 @@ async function time(
   plan: Plan,
   built: BuiltSides,
   { state }: FirstCounts,
-  startBeside: NonNullable<FirstRoundRequest['startBeside']>,
+  tracing: Tracing | undefined,
 ): Promise<Measured | undefined> {
   const { question, explains, signal } = plan
   const laterMs = (sides: Sides): number =>
     (question.kind === 'all' ? laterStagesMs(sides, question.budgetMs) : 0) +
     (explains ? explainingMs(sides, plan) : 0)
-  const turn = {
-    kind: 'first',
-    laterMs,
-    startBeside,
-    lacksValgrind: state === 'no-valgrind',
-  } as const
+  const turn = { kind: 'first', laterMs, tracing, lacksValgrind: state === 'no-valgrind' } as const
   if (signal.aborted) return undefined
   return await measureBlocks(plan, built, turn).catch((error: unknown) => {
     if (state === 'counted' && signal.aborted) return undefined
@@ -103,19 +81,18 @@ async function measureSections(plan: PlanWithDeadline, steady: Measured): Promis
   return pairings
 }
 
-/** Makes untimed trials, if a row has changed without a known cause or the counts leave out a part of the program. */
+/** Completes the tracing, if a row has changed without a known cause or the counts leave out a part of the program. */
 async function trace(
   plan: PlanWithDeadline,
   sides: ComparedSides,
   blocks: Measured,
   pairings: Pairings,
-  waiting: WaitingTrials | undefined,
 ): Promise<Explanation | undefined> {
-  const { runOptions, criteria, seed, needsProof } = plan
+  const { runOptions, criteria, seed } = plan
   if (!plan.explains || blocks.outcome !== 'complete' || blocks.abandoned) return undefined
   if (!blocks.blocks.some(isComplete) || isCandidateBroken(blocks.failures)) return undefined
-  const judgeOptions = { ...runOptions, ...criteria, seed, needsProof }
-  const { comparison, counts } = await judgeComparison(sides, judgeOptions)
+  const judgeOptions = { ...runOptions, ...criteria, seed }
+  const { comparison, ruling, counts } = await judgeComparison(sides, judgeOptions)
   const timed = (comparison.changes ?? []).filter(({ name }) => !costMetricNamed(name))
   if (comparison.flaws?.some(({ kind }) => kind === 'shared-file')) return undefined
   // A count cannot say in which part of a round trip a few probes are slow.
@@ -128,22 +105,13 @@ async function trace(
   const tail =
     pairing === blocks.pairing && outweighsMedian(comparison) ? comparison.tail : undefined
   const delayS = pairing === blocks.pairing ? rttChangeS(comparison) : undefined
-  const slowdown = slowdownOf(delayS ?? 0, blocks.blocks)
-  const hasTimedRegression = hasSlowRow || comparison.verdict === 'regression'
-  const leakTrials = hasTimedRegression ? 'never' : whenToSeekLeaks(blocks)
-  const isMemoryOnly =
-    plan.skipsCauseOfGain &&
-    comparison.decision?.answer === 'improvement' &&
-    changeOfTime(comparison) === 'better'
-  plan.observer.note(interimText(comparison))
-  const question = { tail, slowdown, isMemoryOnly }
-  const { folder } = blocks
-  return await explainSides({ ...pairing, ...question, folder, leakTrials, waiting }, plan)
-}
-
-/** Frequent collections multiply a member's CPU use. Beside the traced clusters, busy members would overload the machine. */
-function whenToSeekLeaks({ blocks }: MeasuredBlocks): 'beside' | 'afterwards' {
-  const coresMax = LIGHT_MEMBER_SHARE * availableParallelism()
-  const isBusy = blocks.some(({ candidate }) => (candidate?.cpu.perAgent ?? 0) > coresMax)
-  return isBusy ? 'afterwards' : 'beside'
+  const request = {
+    ...pairing,
+    folder: blocks.folder,
+    tail,
+    delayS: delayS && delayS > 0 ? delayS : undefined,
+    skipsSmallHeaps: hasSlowRow || comparison.verdict === 'regression',
+    interim: interimText({ comparison, ruling }),
+  }
+  return await explainSides(request, plan)
 }

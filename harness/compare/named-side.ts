@@ -3,15 +3,15 @@
 import { existsSync, statSync } from 'node:fs'
 import { basename, dirname, extname, join } from 'node:path'
 import { haveSameContent } from '../../analysis/records/environment.ts'
-import { isInterruption, UserError } from '../machine/errors.ts'
-import { DistrustedError } from '../machine/git.ts'
-import { refuse } from '../machine/option.ts'
 import {
   describeRevision,
   type Revision,
-  resolveRevision,
+  revisionOfSide,
   WORKING_TREE,
-} from '../measurements/building/revision.ts'
+} from '../building/checkout/revision.ts'
+import { isInterruption, UserError } from '../machine/errors.ts'
+import { DistrustedError } from '../machine/git.ts'
+import { refuse } from '../machine/option.ts'
 import { RUN_FILE } from '../store/recorded-folders.ts'
 import { type BrokenRun, listRuns, resolveRun, type StoredRun } from '../store/store.ts'
 import {
@@ -152,7 +152,7 @@ async function commitNamed(
   ref: string | undefined,
   { resultsDir, repository, acceptsUnknownChanges }: SideLocations,
 ): Promise<RecordedSide> {
-  const revision = await resolveRevision(repository, ref)
+  const revision = await revisionOfSide(repository, ref)
   const { runs, broken } = await listRuns(resultsDir)
   const { sha, dirty } = revision.commit
   const known = runs.filter(({ record }) => haveSameContent(record.commit, revision.commit))

@@ -12,7 +12,7 @@ import {
   refuseParallel,
   storedOptions,
 } from '../measurements/block-run-options.ts'
-import { resolveSide } from '../measurements/building/side.ts'
+import { resolveSide } from '../measurements/sides/side.ts'
 import { refuseSetup } from '../run/scenarios/planned-scenario.ts'
 import { newId } from '../store/run-id.ts'
 import { digestOf } from '../subjects/fingerprint.ts'

@@ -1,24 +1,20 @@
 /** What a comparison of the user's own commits settles before anything is built: their command, and whether they can be timed. */
 import { existsSync } from 'node:fs'
-import { join, relative } from 'node:path'
-import { BLOCKS_MIN } from '../../analysis/compare/metrics/judge.ts'
 import { announceUntimed } from '../cluster/recipe/choose-network.ts'
 import { isMasked, maskCommand } from '../machine/credentials.ts'
 import { checkoutAround } from '../machine/files/read.ts'
 import { shaOf } from '../machine/git.ts'
-import type { LastCommand } from '../machine/last-command.ts'
+import { type LastCommand, nearestRun } from '../machine/last-command.ts'
 import { refuse } from '../machine/option.ts'
-import { type ProjectCommands, projectAt } from '../measurements/building/side.ts'
-import { nearestRun } from '../subjects/building/build-of-run.ts'
+import { type ProjectCommands, projectAt } from '../measurements/sides/side.ts'
+import { describeLastRun, isInSwimbench } from '../subjects/default-subject.ts'
 import { hasAdapter, nearestFolder } from '../subjects/project-folder.ts'
 import { implementationNamed, isBuiltInName, subjectFolder } from '../subjects/registry.ts'
-import { commandsIn, quotedCommands } from '../subjects/typed-commands.ts'
+import { quotedCommands } from '../subjects/typed-commands.ts'
 import { findMeasuredBlocks } from './blocks/block-set.ts'
 import { isCommit, sideNamed } from './named-side.ts'
 import type { Request } from './plan.ts'
-
-/** This file is in every checkout of swimbench, whose commits are built without a command. */
-const OWN_AGENT = 'agent/protocol/presets.ts'
+import { type StoredQuestion, shortcomingOfRuns } from './stored-answer.ts'
 
 /**
  * The last `run` in the working directory or above it, if the sides are commits that nothing else says how to start.
@@ -26,13 +22,13 @@ const OWN_AGENT = 'agent/protocol/presets.ts'
  */
 export async function lastRunFor(
   sides: readonly string[],
-  resultsDir: string,
+  question: StoredQuestion,
   hasFlags: boolean,
 ): ReturnType<typeof nearestRun> {
   const [last, repository] = [await nearestRun('.'), checkoutAround('.')]
   if (last === undefined || repository === undefined || !(await areCommits(sides))) return undefined
-  if (subjectFolder('.') !== undefined || existsSync(join(repository, OWN_AGENT))) return undefined
-  if (!hasFlags && (await isAnsweredWithout(last, sides, resultsDir))) return undefined
+  if (subjectFolder('.') !== undefined || isInSwimbench()) return undefined
+  if (!hasFlags && (await isAnsweredWithout(last, sides, question))) return undefined
   if (isMasked(last.command)) {
     refuse(
       'the command of the last run in this folder has credentials, which are not stored',
@@ -49,12 +45,8 @@ export async function describeCommands(
   folder = '.',
 ): Promise<string[]> {
   const build = commands.build ?? (await projectAt('.', commands))?.currentBuild
-  const place = relative('.', folder) || 'this folder'
   return [
-    commandsIn(commands.start).length > 1
-      ? `Using the commands of the last run in ${place}: ${quotedCommands(commands.start)}`
-      : `Using the command of the last run in ${place}: ${commands.start}`,
-    ...(flags.length === 0 ? [] : [`Its cluster had: ${flags.join(' ')}`]),
+    ...describeLastRun(commands.start, flags, folder),
     ...(build === undefined ? [] : [`Each side is built with: ${maskCommand(build)}`]),
   ]
 }
@@ -68,21 +60,18 @@ async function areCommits(sides: readonly string[]): Promise<boolean> {
   return true
 }
 
-/**
- * Whether stored results answer, as they do in a folder without a last run. Someone who runs, edits and runs again has a run of
- * each side too, but types a bare `compare` for a verdict, which those cannot give.
- */
+/** Whether stored results answer, as they do in a folder without a last run. */
 async function isAnsweredWithout(
   { command, ranAt }: LastCommand,
   [baseName, candidateName]: readonly string[],
-  resultsDir: string,
+  question: StoredQuestion,
 ): Promise<boolean> {
+  const { resultsDir } = question
   const places = { resultsDir, repository: '.' }
   const base = await sideNamed(baseName ?? 'HEAD', places)
   const candidate = await sideNamed(candidateName, places)
   if (!isCommit(base) || !isCommit(candidate)) return true
-  const runsMin = baseName === undefined ? BLOCKS_MIN : 1
-  if (Math.min(base.runs.length, candidate.runs.length) >= runsMin) return true
+  if ((await shortcomingOfRuns(base, candidate, question)) === undefined) return true
   // Flags come first, also those of a comparison since that run.
   const newest = await findMeasuredBlocks(resultsDir, [base.revision, candidate.revision])
   const { start, build } = (newest?.options['project'] ?? {}) as Record<string, unknown>

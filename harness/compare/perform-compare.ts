@@ -3,7 +3,6 @@
 import { randomInt } from 'node:crypto'
 import { needs } from '../../analysis/metrics/catalogue.ts'
 import type { Comparison } from '../../analysis/records/comparison.ts'
-import { currentName } from '../../analysis/records/former-names.ts'
 import { readCommit } from '../machine/commit.ts'
 import { UserError } from '../machine/errors.ts'
 import { refuseUnwritable } from '../machine/files/writable.ts'
@@ -53,6 +52,7 @@ import type { ComparisonResult } from './compare.ts'
 import { bisectFlagsFrom, costOption, costSubjectsFrom } from './cost-options.ts'
 import {
   ALL_BUDGET_MS,
+  criteriaFrom,
   DEFAULT_BLOCKS,
   type LaterStage,
   type Question,
@@ -67,7 +67,7 @@ const REMOVE_ONE = 'Remove one of the two flags.'
 const OPEN = { state: 'open' } as const
 
 export const explainOption = toggle(
-  'Trace and profile both sides, to explain a change. These untimed trials follow the measurement, take about 20 s, and also cover a program that was not counted. At a terminal, an improvement is traced only if you pass this flag, a gate or an export.',
+  'Trace and profile both sides, to explain a change. This also finds leaks, new system calls and costlier functions. The tools attach after the timing, for a few seconds.',
   { default: true, negatable: true },
 )
 
@@ -102,7 +102,7 @@ export const compareOptions = {
     'Columns that divide a table’s rows into series. Separate them by commas, or write none (default: guessed, and printed).',
     { placeholder: '<columns>' },
   ),
-  normalize: choice(['bare-rtt'], currentName)("Divide RTT metrics by each run's baseline RTT."),
+  normalize: choice(['bare-rtt'])("Divide RTT metrics by each run's baseline RTT."),
   explain: explainOption,
   sweep,
   html: text('Also write the HTML report to this file.', FILE),
@@ -124,15 +124,10 @@ const QUESTION_OPTIONS = [
   'aa',
 ]
 
-/** Each of these asks for a cause, or for a result that others will read. */
-const WHOLE_RESULT_OPTIONS = ['explain', 'all', 'html', 'markdown', 'csv', 'junit']
-
 type GivenOptions = Given<typeof compareOptions>
 
 const COMPARE: MeasurementKind = {
   command: 'compare',
-  options: compareOptions,
-  hasOwnPlan: true,
   async find(name, resultsDir) {
     const { holdsSurvey, findSurvey } = await import('../sweep/survey-store.ts')
     if (!(await holdsSurvey(name, resultsDir)))
@@ -141,17 +136,25 @@ const COMPARE: MeasurementKind = {
   },
 }
 
-export type ComparisonOutcome = ComparisonResult & { readonly result: Comparison }
+export type ComparisonOutcome = ComparisonResult & {
+  readonly result: Comparison
+  /** The caller's gates, or else those of the comparison that was resumed. */
+  readonly failOn: readonly string[]
+}
 
-/** `failOn` has the caller's gates. They rule out a sweep. */
+/** `gates` are the values of `--fail-on`. They are stored with the options, and rule out a sweep. */
 export async function performCompare(
   sides: readonly string[],
   callerInput: Input,
   session: Session,
-  failOn: readonly string[] = [],
+  gates?: readonly string[],
 ): Promise<ComparisonOutcome | SweepOutcome> {
-  await using owner = await MeasurementHandle.open(COMPARE, sides, callerInput)
-  const { input, resumed } = owner
+  await using owner = await MeasurementHandle.open(COMPARE, sides, {
+    ...callerInput,
+    failOn: gates,
+  })
+  const { resumed } = owner
+  const { failOn = [], ...input }: Input & { failOn?: readonly string[] } = owner.input
   const table = await withScenario(compareOptions, input['scenario'])
   let given = readOptions(table, input)
   for (const format of ['html', 'markdown', 'csv', 'junit'] as const) {
@@ -184,15 +187,8 @@ export async function performCompare(
   const request: Request = {
     ...sidesFrom(sides, given),
     ...workload,
-    criteria: { margin: given.margin, primary: primaryOf(given), normalizeBy: given.normalize },
+    criteria: criteriaOf(given),
     by: given.by,
-    failOn,
-    needsProof: failOn.includes('inconclusive') || 'margin' in given || 'budget' in given,
-    skipsCauseOfGain:
-      session.isAttended === true &&
-      failOn.length === 0 &&
-      resumed === undefined &&
-      !WHOLE_RESULT_OPTIONS.some((name) => name in given),
     isSerial: given.serial === true,
     isParticular: Object.keys(given).some(affectsMeasurement),
     repositoryFolder: process.cwd(),
@@ -204,7 +200,7 @@ export async function performCompare(
   const { compare } = await import('./compare.ts')
   const { html, markdown, csv, junit } = given
   const report = await compare(request, { html, markdown, csv, junit }, resumed?.folder)
-  return { ...report, result: report.reportInput.comparison }
+  return { ...report, result: report.reportInput.comparison, failOn }
 }
 
 /**
@@ -217,15 +213,16 @@ async function withLastRun(
   session: Session,
 ): Promise<GivenOptions> {
   const { args, resumed } = owner
-  const { rememberBuild, rememberedBuild } = await import('../subjects/building/build-of-run.ts')
+  const { rememberBuild, rememberedBuild } = await import('../building/project/build-of-run.ts')
   if (given.start !== undefined && given.build !== undefined && !resumed)
     await rememberBuild('.', given.start, given.build)
   if (given.start !== undefined || given.measure === false || resumed) return given
   const { describeCommands, lastRunFor } = await import('./own-project.ts')
-  const { resultsDir } = foldersOf(valuesFor(given).out)
+  const folders = foldersOf(valuesFor(given).out)
   const mustMeasure = given.measure || given.aa || given.cost
   const hasFlags = mustMeasure || Object.keys(given).some(affectsMeasurement)
-  const last = await lastRunFor(args, resultsDir, hasFlags)
+  const question = { ...folders, ...criteriaFrom(criteriaOf(given)) }
+  const last = await lastRunFor(args, question, hasFlags)
   if (last === undefined) return given
   const start = last.command
   const hasOtherCluster = ['cost', 'peers', 'hosts', 'launcher'].some((name) => name in given)
@@ -260,7 +257,7 @@ async function refuseWithoutBase(isNoiseFloor: boolean): Promise<void> {
 /** `readCommit` is quick, but overlooks new files that are not source code. The side that would be built has all of them. */
 async function isUnchanged(folder: string): Promise<boolean> {
   if ((await readCommit(folder))?.dirty !== false) return false
-  const { workingTree } = await import('../measurements/building/revision.ts')
+  const { workingTree } = await import('../building/checkout/revision.ts')
   return !(await workingTree(folder)).commit.dirty
 }
 
@@ -330,8 +327,12 @@ function limitOf({ blocks, budget }: GivenOptions, ms?: number): Timing['limit']
   return { kind: 'blocks', count: blocks }
 }
 
+function criteriaOf(given: GivenOptions): Request['criteria'] {
+  return { margin: given.margin, primary: primaryOf(given), normalizeBy: given.normalize }
+}
+
 function primaryOf({ primary }: GivenOptions): string[] | undefined {
-  return primary?.split(',').map((id) => currentName(id.trim()))
+  return primary?.split(',').map((id) => id.trim())
 }
 
 /** Long enough for two crashes with the default timing of memberlist. */

@@ -5,9 +5,9 @@
 import type { StageName } from '../../analysis/compare/sections/checks.ts'
 import { MARGINS } from '../../analysis/judgement/margins.ts'
 import type { CompareOptions } from '../../analysis/records/comparison.ts'
+import type { Revision } from '../building/checkout/revision.ts'
 import type { CostSize } from '../cost/cost-cluster.ts'
 import type { BlockRunOptions, Sizing } from '../measurements/block-run-options.ts'
-import type { Revision } from '../measurements/building/revision.ts'
 import type { Deadline } from '../measurements/experiment/deadline.ts'
 import type { Context } from '../measurements/experiment/engine.ts'
 import type { SideName } from '../measurements/side-names.ts'
@@ -59,10 +59,6 @@ interface Task extends Context, Timing {
   readonly isSerial: boolean
   /** Whether untimed trials may follow. */
   readonly explains: boolean
-  /** A person waits, and no gate or export needs the calls and functions. An improvement is then checked only for leaks. */
-  readonly skipsCauseOfGain: boolean
-  /** Only the margin gives a ✓, and not the wider bound. That never changes what is measured. */
-  readonly needsProof: boolean
 }
 
 export type Request = Task & {
@@ -74,7 +70,6 @@ export type Request = Task & {
   /** The user set a measurement option, so the timing and the settings are not merely defaults. */
   readonly isParticular: boolean
   readonly criteria: GivenCriteria
-  readonly failOn: readonly string[]
   readonly seed: number | undefined
   /** The value of `--by`, for tables. */
   readonly by: string | undefined

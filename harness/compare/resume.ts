@@ -5,8 +5,9 @@
 import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
+import { describeRevision, type Revision } from '../building/checkout/revision.ts'
 import { readCost } from '../cost/cost-store.ts'
-import { isMasked, maskCommand } from '../machine/credentials.ts'
+import { maskCommand } from '../machine/credentials.ts'
 import { refuse } from '../machine/option.ts'
 import {
   ableToMeasure,
@@ -14,16 +15,9 @@ import {
   decisiveOptions,
   storedOptions,
 } from '../measurements/block-run-options.ts'
-import { describeRevision, type Revision } from '../measurements/building/revision.ts'
-import { resolveSide } from '../measurements/building/side.ts'
-import type { Context } from '../measurements/experiment/engine.ts'
-import {
-  differences,
-  refuseChanges,
-  storable,
-  storedRequest,
-} from '../measurements/experiment/storage.ts'
+import { differences, refuseChanges, storable } from '../measurements/experiment/storage.ts'
 import { SIDES, type SideName } from '../measurements/side-names.ts'
+import { resolveSide } from '../measurements/sides/side.ts'
 import { COST_FILE, COST_FOLDER, holding } from '../store/recorded-folders.ts'
 import type { SettingsRequest } from '../subjects/settings.ts'
 import { type BlockSet, holdsBlocks, storedPlan } from './blocks/block-set.ts'
@@ -69,11 +63,6 @@ async function storedQuestion(
 ): Promise<Question> {
   const { question } = request
   const isCost = holding(COST_FILE)(folder)
-  if (isCost && (await storedRequest(folder)).request?.['cost'] !== true)
-    refuse(
-      'an earlier release made this --cost comparison, and it cannot be resumed',
-      'Repeat its command without --resume.',
-    )
   if (question.kind === 'cost' && !isCost)
     refuse('a comparison of runs cannot be resumed with --cost', 'Leave out --resume.')
   if (question.kind === 'cost') return question
@@ -83,7 +72,7 @@ async function storedQuestion(
     const timing = question.stages[stage]
     if (!holdsBlocks(join(folder, stage))) return timing
     const { set } = await storedPlan(join(folder, stage), folder)
-    const runOptions = withStoredTiming(timing.runOptions, set.options)
+    const runOptions = withStoredWarmup(timing.runOptions, set.options)
     return settledTiming({ ...request, ...timing, runOptions }, criteria, set)
   }
   return {
@@ -159,64 +148,17 @@ function settledTiming(request: Request, criteria: Criteria, set: BlockSet): Tim
   return { runOptions, sizing, limit, design: { state: 'settled', set: settled } }
 }
 
-/** Restores the options that the original call chose. If an earlier release made that call, restores all stored options. */
+/** Restores the options that the first call chose for itself. */
 export function withStoredOptions(request: Request, set: BlockSet): Request {
-  const { base, isParticular } = request
   const jobs = request.runOptions.jobs ?? (set.options['jobs'] as BlockRunOptions['jobs'])
-  const runOptions = { ...request.runOptions, jobs }
-  const hasCredentials =
-    (base === undefined && isMasked([set.base.name, set.candidate.name])) ||
-    (!isParticular && isMasked(set.options))
-  if (hasCredentials) {
-    refuse(
-      `${set.id} cannot be resumed from its id, because the credentials in its commands are not stored`,
-      `Repeat the original command and add --resume ${set.id}.`,
-    )
-  }
-  noteFormerTiming(runOptions, set.options, request.observer)
-  if (isParticular) return { ...request, runOptions: withStoredTiming(runOptions, set.options) }
-  const hasExternalSubjects = set.options['project'] || !set.base.commit || !set.candidate.commit
-  if (base === undefined && set.settings === undefined && hasExternalSubjects) {
-    refuse(
-      `${set.id} does not record the settings of its sides`,
-      `Repeat the original command and add --resume ${set.id}.`,
-    )
-  }
-  return {
-    ...request,
-    runOptions: { ...runOptions, ...set.options, jobs, isDefaultWarmup: false },
-    settings: storedSettings(set),
-  }
+  return { ...request, runOptions: withStoredWarmup({ ...request.runOptions, jobs }, set.options) }
 }
 
-/** Keeps the default warm-up, and the wait for rest or its absence, as the first call chose them. */
-export function withStoredTiming(
-  { untilRest: _, ...requested }: BlockRunOptions,
+/** Keeps the default warm-up as the first call chose it. */
+export function withStoredWarmup(
+  options: BlockRunOptions,
   stored: BlockSet['options'],
 ): BlockRunOptions {
-  const options = {
-    ...requested,
-    ...(stored['untilRest'] === true && { untilRest: true as const }),
-  }
   if (options.isDefaultWarmup !== true) return options
   return { ...options, warmupMs: Number(stored['warmupMs']), isDefaultWarmup: false }
-}
-
-export function noteFormerTiming(
-  { untilRest }: BlockRunOptions,
-  stored: BlockSet['options'],
-  observer: Context['observer'],
-): void {
-  if (!untilRest || stored['untilRest']) return
-  observer.note(
-    'Warning: an earlier release started this measurement, so its runs end without waiting for the backlog. For the whole cost, start again without --resume.',
-  )
-}
-
-function storedSettings({ options, settings }: BlockSet): SettingsRequest {
-  const changed = Object.values(settings ?? {}).flatMap(({ protocol, turned }) =>
-    turned.map((key) => [key, protocol[key]]),
-  )
-  const preset = options['preset'] === 'default' ? undefined : options['preset']
-  return { preset: preset as SettingsRequest['preset'], changed: Object.fromEntries(changed) }
 }

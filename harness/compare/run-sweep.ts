@@ -3,7 +3,7 @@ import { flagName, type Input, refuse } from '../machine/option.ts'
 import type { Session } from '../measurements/session.ts'
 import { withConfigFile } from '../run/options/config-file.ts'
 import { runOptions } from '../run/perform-run.ts'
-import { subjectOrDefault } from '../subjects/default-subject.ts'
+import { resolveSubject } from '../subjects/default-subject.ts'
 import type { SweepOutcome } from '../sweep/write-sweep.ts'
 import { compareOptions, performCompare } from './perform-compare.ts'
 
@@ -20,7 +20,7 @@ export async function performRunSweep(
   const [conflict] = entries.find(([name]) => name in runOptions && !(name in compareOptions)) ?? []
   if (conflict !== undefined)
     refuse(`--${flagName(conflict)} cannot be used with --sweep`, 'Remove one of the two flags.')
-  const side = subjectOrDefault(subject, (text) => session.note(text)) ?? 'swimbench'
-  const sweepInput = { ...Object.fromEntries(entries), sweep, blocks: RUNS_PER_POINT }
-  return (await performCompare([side], sweepInput, session)) as SweepOutcome
+  const { spec, cluster } = await resolveSubject(subject, input, (text) => session.note(text))
+  const sweepInput = { ...Object.fromEntries(entries), ...cluster, sweep, blocks: RUNS_PER_POINT }
+  return (await performCompare([spec ?? 'swimbench'], sweepInput, session)) as SweepOutcome
 }

@@ -5,9 +5,9 @@ import { findingsOfCommits } from '../../analysis/metrics/commit-settings.ts'
 import type { Explanation } from '../../analysis/records/explanation.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { ProfileDiff } from '../../analysis/stacks/diff-profiles.ts'
+import { describeRevision } from '../building/checkout/revision.ts'
 import { interrupted } from '../machine/errors.ts'
 import type { BlockRunOptions } from '../measurements/block-run-options.ts'
-import { describeRevision } from '../measurements/building/revision.ts'
 import { SIDES, type SideName } from '../measurements/side-names.ts'
 import { holdsBlocks, type MeasuredBlocks, readBlocks, storedPlan } from './blocks/block-set.ts'
 import type { BuiltSides } from './build-sides.ts'
@@ -77,7 +77,7 @@ export function withCounted(
   if (typeof cost === 'object')
     return { ...sides, counted: cost, commits: bisectableCommits(revisions) }
   const message = `the cost could not be counted: ${cost}`
-  const finding: Finding = { code: 'cost-undecided', message, advice: null }
+  const finding: Finding = { code: 'stopped-early', message, advice: null }
   return { ...sides, findings: [...(sides.findings ?? []), finding] }
 }
 

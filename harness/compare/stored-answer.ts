@@ -7,11 +7,11 @@ import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { BLOCKS_MIN } from '../../analysis/compare/metrics/judge.ts'
-import { decisionOf } from '../../analysis/compare/report/comparison-verdict.ts'
-import { exitCodeUnder } from '../../analysis/judgement/decide.ts'
 import { blamedSide } from '../../analysis/judgement/failures/failed-runs.ts'
 import { missesChangedCode } from '../../analysis/metrics/program-relation.ts'
-import { EXIT_CODES } from '../../analysis/records/exit-codes.ts'
+import type { Decision } from '../../analysis/records/decision.ts'
+import type { Revision } from '../building/checkout/revision.ts'
+import { changedSurroundings, hasGainedRights } from '../building/identity/surroundings.ts'
 import { thisMachine } from '../machine/doctor/examine.ts'
 import { UserError } from '../machine/errors.ts'
 import { refuse } from '../machine/option.ts'
@@ -19,12 +19,10 @@ import { allowance } from '../machine/rights/this-process.ts'
 import { callgrindAvailability } from '../machine/tools/valgrind.ts'
 import { onlyOnce } from '../machine/wait.ts'
 import { decisiveOptions, storedOptions } from '../measurements/block-run-options.ts'
-import type { Revision } from '../measurements/building/revision.ts'
-import { isBuildable, projectAt } from '../measurements/building/side.ts'
-import { changedSurroundings, hasGainedRights } from '../measurements/building/surroundings.ts'
-import { differences, storedRequest } from '../measurements/experiment/storage.ts'
+import { differences, storedInvocation } from '../measurements/experiment/storage.ts'
 import { methodOptions } from '../measurements/options.ts'
 import { SIDES } from '../measurements/side-names.ts'
+import { isBuildable, projectAt } from '../measurements/sides/side.ts'
 import { ADAPTER_FILE, hasAdapter, nearestFolder } from '../subjects/project-folder.ts'
 import { implementationNamed } from '../subjects/registry.ts'
 import {
@@ -39,7 +37,7 @@ import {
 import { asSizedBefore, beforeSizing, withFastProbes } from './blocks/sizing.ts'
 import { buildSides } from './build-sides.ts'
 import { readCostStage } from './cost-stage.ts'
-import { judgeComparison } from './judge-sides.ts'
+import { type JudgeOptions, judgeComparison } from './judge-sides.ts'
 import {
   type CommitSide,
   isCommit,
@@ -51,9 +49,8 @@ import {
 import { criteriaFrom, DEFAULT_BLOCKS, type Request } from './plan.ts'
 import { sidesOfFile } from './samples/file-sides.ts'
 import { sampleSides } from './samples/sample-sides.ts'
-import { haveCommonSettings, recordedSides } from './sides.ts'
+import { type ComparedSides, haveCommonSettings, recordedSides } from './sides.ts'
 import { type LocatedSides, locatedSides } from './staged-sides.ts'
-import { lacksCause } from './traced-trials/explain-sides.ts'
 
 const METHOD_FLAGS = [...Object.keys(methodOptions), 'blocks', 'budget', 'serial']
 
@@ -107,7 +104,7 @@ async function findCommits(
   if (!mayMeasure) return fromRecorded(base, candidate, request)
   const shortcoming = isParticular
     ? 'may not have the given flags'
-    : await shortcomingOfRuns(base, candidate, criteria.primary)
+    : await shortcomingOfRuns(base, candidate, { ...request.runOptions, ...criteriaFrom(criteria) })
   if (shortcoming === undefined) return fromRecorded(base, candidate, request)
   observer.note(`Measuring, because the recorded runs ${shortcoming}.`)
   return undefined
@@ -169,8 +166,6 @@ async function changeSince(
   const sides = SIDES.map((side) => executed?.[side])
   const change = await changedSurroundings(sides, repositoryFolder, project)
   if (change !== undefined) return `${change} has changed`
-  if (sides.some((side) => side && side.rights === undefined))
-    return 'an earlier release made the stored measurement'
   if (await hasGainedRights(sides)) return 'this machine now allows more instruments'
   // A built-in subject is identified by its commit and its surroundings.
   if ((await projectAt(repositoryFolder, project)) === undefined) return undefined
@@ -200,12 +195,13 @@ async function storedRegression(
   request: Request,
   mayMeasure: boolean,
 ): Promise<MeasuredBlocks | undefined> {
-  const { runOptions, isParticular, criteria, failOn } = request
+  const { runOptions, isParticular, criteria } = request
   if (isParticular) return undefined
   const blocks = await findMeasuredBlocks(runOptions.resultsDir, commits, isUsable)
   if (blocks === undefined) return undefined
   if (mayMeasure && (await hasGainedRights(Object.values(blocks.executed ?? {})))) return undefined
   const flags = await flagsOf(blocks.folder)
+  if (flags === undefined) return undefined
   if (blocks.options['scenario'] === 'steady' && !flags.some((name) => name in methodOptions))
     return undefined
   const { sides, explanation } = await locatedSides(blocks)
@@ -215,23 +211,19 @@ async function storedRegression(
     seed: blocks.seed,
     explanation,
   }
-  // Its runs may be too noisy for the requested margin, which is no reason to refuse a new measurement.
-  const judged = await judgeComparison(sides, options).catch((error: unknown) => {
-    if (!(error instanceof UserError)) throw error
-  })
-  const exitCode = judged && exitCodeUnder(decisionOf(judged.comparison), ['regression', ...failOn])
-  return exitCode === EXIT_CODES.failed ? blocks : undefined
+  return (await markOf(sides, options)) === 'bad' ? blocks : undefined
 }
 
-async function flagsOf(folder: string): Promise<string[]> {
-  const stored = await storedRequest(folder).catch(() => undefined)
-  return Object.keys(stored?.request ?? {})
+/** Undefined if another release made the measurement. */
+async function flagsOf(folder: string): Promise<string[] | undefined> {
+  const stored = await storedInvocation(folder).catch(() => undefined)
+  return stored && Object.keys(stored.input)
 }
 
 async function hasSameQuestion({ set, folder }: StoredBlocks, request: Request): Promise<boolean> {
   if (!isAsRequested(request, set) || set.stopped === 'answered') return false
   if (request.explains && set.isUnexplained) return false
-  if (request.explains && !request.skipsCauseOfGain && (await lacksCause(folder))) return false
+
   if (set.lacksValgrind && (await callgrindAvailability(thisMachine())).ok) return false
   // A fixed number of blocks can be judged by any criteria. Any other measurement stopped as soon as its own were decided.
   if (
@@ -241,7 +233,8 @@ async function hasSameQuestion({ set, folder }: StoredBlocks, request: Request):
     return false
   // Without a flag, the comparison would choose that value for itself, and might count first.
   const given = request.owner?.invocation.input ?? {}
-  return (await flagsOf(folder)).every((name) => !METHOD_FLAGS.includes(name) || name in given)
+  const flags = await flagsOf(folder)
+  return flags?.every((name) => !METHOD_FLAGS.includes(name) || name in given) ?? false
 }
 
 /** Whether a stored measurement was made as the request asks, with at least as many blocks or as much time. */
@@ -272,35 +265,42 @@ export async function lacksCounts(folder: string): Promise<boolean> {
   return typeof cost === 'string' || cost?.isUnfinished === true
 }
 
-/**
- * An adapter that is not committed can change while both commits stay the same. So can a program outside them, and
- * earlier releases did not record what a project's sides ran.
- */
-function mayHaveRunOthers({ startedAt, executed, options }: BlockSet): boolean {
+/** An adapter that is not committed can change while both commits stay the same. So can a program outside them. */
+function mayHaveRunOthers({ startedAt, executed }: BlockSet): boolean {
   const folder = nearestFolder('.', hasAdapter)
-  if (executed === undefined && (folder ?? options['project']) !== undefined) return true
   if (missesChangedCode(executed?.base, executed?.candidate)) return true
   return folder !== undefined && statSync(join(folder, ADAPTER_FILE)).mtime > new Date(startedAt)
 }
 
-/** Why the recorded runs of two commits cannot give a verdict, as a clause. Undefined if they can. Both must have runs. */
-async function shortcomingOfRuns(
+export type StoredQuestion = Omit<JudgeOptions, 'seed'>
+
+/** Why the recorded runs of two commits give no verdict, as a clause. Undefined if they give one. */
+export async function shortcomingOfRuns(
   base: RecordedSide,
   candidate: RecordedSide,
-  primary: readonly string[] | undefined,
+  question: StoredQuestion,
 ): Promise<string | undefined> {
+  if (base.runs.length === 0 || candidate.runs.length === 0) return 'lack a side'
   if (!haveCommonSettings(base, candidate)) return 'have different settings'
   const wereBlind = [...base.runs, ...candidate.runs].some(
     ({ record }) => record.measuredUnder?.loopback === 'uncaptured',
   )
   if (wereBlind && (await allowance()).may.packets) return 'were made without capturing packets'
-  const sides = recordedSides(base, candidate, primary)
-  if (sides.failures && blamedSide(sides.failures)) return undefined
-  const runs = [sides.base.side.runs, sides.candidate.side.runs]
-  if (runs.some(({ length }) => length < BLOCKS_MIN))
+  const sides = recordedSides(base, candidate, question.primary)
+  if (sides.failures && blamedSide(sides.failures) === 'candidate') return undefined
+  if (Math.min(sides.base.side.runs.length, sides.candidate.side.runs.length) < BLOCKS_MIN)
     return `are fewer than the ${BLOCKS_MIN} a side that a verdict needs`
-  const lacking = primary?.find((id) =>
-    runs.flat().every(({ values }) => typeof values[id] !== 'number'),
-  )
-  return lacking && `have no ${lacking}`
+  return (await markOf(sides, { ...question, seed: 0 })) === 'attention'
+    ? 'give no verdict'
+    : undefined
+}
+
+/** Stored runs may be too noisy for the requested margin, which is no reason to refuse a new measurement. */
+async function markOf(sides: ComparedSides, options: JudgeOptions): Promise<Decision['mark']> {
+  try {
+    return (await judgeComparison(sides, options)).ruling.mark
+  } catch (error) {
+    if (error instanceof UserError) return 'attention'
+    throw error
+  }
 }

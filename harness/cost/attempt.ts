@@ -8,6 +8,7 @@ import { isGoProgram } from '../../analysis/cost/metrics/own-work.ts'
 import type { Cost, CostPhaseName, Measurable } from '../../analysis/records/cost.ts'
 import type { Symbols } from '../../analysis/stacks/source-position.ts'
 import { OUTPUT_FILE } from '../cluster/processes/member-output.ts'
+import { completeRecipe } from '../cluster/recipe/choose-network.ts'
 import { settleRecipe } from '../cluster/recipe/prove-recipe.ts'
 import { startTrialCluster } from '../cluster/trial-cluster.ts'
 import { UserError } from '../machine/errors.ts'
@@ -126,7 +127,8 @@ async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
   const stopped = new AbortController()
   const signal = AbortSignal.any([spec.signal, stopped.signal])
   const reports = new Reports()
-  const needs = { nodes: 1, isVirtual: !spec.isOnLoopback, hasOnePort: peerWork !== undefined }
+  const network = spec.isOnLoopback ? 'loopback' : 'virtual'
+  const needs = { nodes: 1, network, hasOnePort: peerWork !== undefined } as const
   await settleRecipe({ program, protocol, needs, signal: spec.signal })
   await using started = await startTrialCluster(
     {
@@ -136,7 +138,7 @@ async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
       signal: spec.signal,
       nodes: peerWork ? 1 : INITIAL_COPIES,
       peers: peersPlan(peerWork?.initialPeers, true),
-      isVirtual: !spec.isOnLoopback,
+      recipe: await completeRecipe({ ...needs, program }),
       // The other side may be a build of our agent that has no key.
       key: false,
       features: spec.features,

@@ -14,13 +14,13 @@ import {
   type CostRun,
   costRun,
 } from '../../analysis/records/cost.ts'
+import { surroundingsOf } from '../building/identity/surroundings.ts'
 import { readMachine } from '../machine/environment.ts'
 import { readGzippedText } from '../machine/files/read.ts'
 import { userCache } from '../machine/files/user-cache.ts'
 import { removeLeftovers, writeWhole } from '../machine/files/write.ts'
 import { callgrindAvailability } from '../machine/tools/valgrind.ts'
-import type { Build } from '../measurements/building/side.ts'
-import { surroundingsOf } from '../measurements/building/surroundings.ts'
+import type { Build } from '../measurements/sides/side.ts'
 import type { OpenedCost } from './cost-setup.ts'
 import type { KeptRuns, PerformedRun } from './cost-trials.ts'
 import { parsePhases, phasesText } from './measured-phase.ts'

@@ -17,12 +17,12 @@ import {
   renamesIn,
 } from '../../analysis/cost/metrics/renames.ts'
 import { codeLines } from '../../analysis/readers/source-outline.ts'
+import { snapshotRepository } from '../building/checkout/snapshot.ts'
 import { UserError } from '../machine/errors.ts'
 import { readText } from '../machine/files/read.ts'
 import { askGit, type GitLocation, git, treeEntries } from '../machine/git.ts'
-import type { Build } from '../measurements/building/side.ts'
-import { snapshotRepository } from '../measurements/building/snapshot.ts'
 import type { SideName } from '../measurements/side-names.ts'
+import type { Build } from '../measurements/sides/side.ts'
 
 /** Beyond this, a list of changed functions tells a reader nothing. */
 const FILES_MAX = 300

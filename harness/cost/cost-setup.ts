@@ -3,6 +3,7 @@
 import { join } from 'node:path'
 import { formatCount } from '../../analysis/formatting/format.ts'
 import { COST_PHASES, type CostMeasurement } from '../../analysis/records/cost.ts'
+import { describeRevision, type Revision } from '../building/checkout/revision.ts'
 import {
   chooseCommonNetwork,
   mustTakeTurns,
@@ -14,11 +15,10 @@ import { interrupted } from '../machine/errors.ts'
 import { requireWritableFolder } from '../machine/files/writable.ts'
 import { requireLinux } from '../machine/platform.ts'
 import { callgrindAvailability } from '../machine/tools/valgrind.ts'
-import { buildPair } from '../measurements/building/build-pair.ts'
-import { hasOurAgent, requireNetwork } from '../measurements/building/network-needs.ts'
-import { describeRevision, type Revision } from '../measurements/building/revision.ts'
-import { type Build, buildSide, type ProjectCommands } from '../measurements/building/side.ts'
 import type { SideName } from '../measurements/side-names.ts'
+import { buildPair } from '../measurements/sides/build-pair.ts'
+import { hasOurAgent, requireNetwork } from '../measurements/sides/network-needs.ts'
+import { type Build, buildSide, type ProjectCommands } from '../measurements/sides/side.ts'
 import { refusePeersWith } from '../peers/peer-options.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import type { OutFolders } from '../store/out-folders.ts'

@@ -69,7 +69,7 @@ const COUNTED_MEASURES: readonly CostMeasure[] = [
   'allocatedBytes',
 ]
 
-/** A regression that is within a gate's wider margins still fails `any-regression`, and needs its function too. */
+/** A regression that is within a section's wider margins still fails the gate, and needs its function too. */
 export function judgementToExplain(
   { measurement }: CostFile,
   criteria: CostCriteria,

@@ -1,4 +1,5 @@
 /** Finds a cluster of real copies that the base can form. Gossip without a state sync often misses a join in a large one. */
+import { UserError } from '../machine/errors.ts'
 import { SIDES } from '../measurements/side-names.ts'
 import type { OpenedCost } from './cost-setup.ts'
 import { numbersAfter, type PerformedRun, performRuns } from './cost-trials.ts'
@@ -8,7 +9,7 @@ const FEW_COPIES = 4
 /** As many as a round has, because a join is missed by chance. */
 const TRIAL_RUNS = 3
 
-/** If the small cluster does not form either, the size is not the cause, and the runs report the failure. */
+/** If the small cluster never forms either, the size is not the cause, and no run could be measured. */
 export async function fitCopies(setup: OpenedCost): Promise<OpenedCost> {
   if (setup.format !== undefined || setup.isSized) return setup
   const usual = await tryJoins(setup)
@@ -18,6 +19,17 @@ export async function fitCopies(setup: OpenedCost): Promise<OpenedCost> {
   )
   const small = { ...setup, members: FEW_COPIES, unformedMembers: setup.members }
   const runs = await tryJoins(small)
+  if (
+    runs.every(({ run }) => run.side !== 'base' || run.undoneIn !== undefined) &&
+    hasBaseMissedJoin(runs)
+  ) {
+    throw new UserError(
+      `--cost needs members that all learn of each other, and ${FEW_COPIES} of the base's did not`,
+      {
+        suggestion: 'Use compare without --cost, which times them as they are.',
+      },
+    )
+  }
   return hasBaseMissedJoin(runs) ? setup : { ...small, trialRuns: onePerSide(runs) }
 }
 

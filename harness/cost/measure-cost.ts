@@ -8,7 +8,6 @@ import { failureCountsOf } from '../../analysis/cost/judgement/cost-failures.ts'
 import { isUnreached } from '../../analysis/cost/judgement/describe-coverage.ts'
 import { judgeCost } from '../../analysis/cost/judgement/judge-cost.ts'
 import { judgedRuns } from '../../analysis/cost/judgement/required-evidence.ts'
-import { withoutExtras } from '../../analysis/cost/judgement/without-extras.ts'
 import { isLeakMeasure } from '../../analysis/cost/metrics/measures.ts'
 import { firstFew } from '../../analysis/formatting/format.ts'
 import { when } from '../../analysis/metrics/record-warnings.ts'
@@ -37,7 +36,6 @@ type ProfileSteps = {
 
 /** On a busy machine, a second round must still be able to start. */
 export const COST_BUDGET_MS = 180_000
-const LATE_EXTRAS = 'slow leaks and optional features, for which the time was up'
 const JIT_RUNTIME = /^(?:node|java|dotnet|deno|bun)$/
 
 /** Leaves the runs in `file`, which stays unfinished if it is interrupted. A finished measurement gets no second chance. */
@@ -52,13 +50,9 @@ export async function measureCost(setup: CostSetup, plan: CostPlan, file: CostFi
   await rounds.confirm()
   await rounds.repeatFailures()
   announceCounts(setup, plan, file)
-  const hasCounts = !setup.signal.aborted
   const coverage = new Coverage(setup, file)
   await finishProfile(setup, plan, file, { rounds, coverage, early })
   await measureSecondProfile(setup, plan, file, coverage)
-  const isLate = hasCounts && setup.signal.aborted && plan.deadline?.hasPassed
-  const shortened = isLate ? withoutExtras(file.measurement, plan.criteria) : undefined
-  if (shortened) await file.save(shortened)
   const judgement = judgementToExplain(file, plan.criteria)
   // If a side failed in every run, no CPU time is compared either.
   const isTimed = reason !== undefined && judgement.cost.phases.length > 0
@@ -76,10 +70,7 @@ export async function measureCost(setup: CostSetup, plan: CostPlan, file: CostFi
     ...(!setup.signal.aborted && { isUnfinished: undefined }),
     functions: functionsBehind(judgement, file, setup),
     changed: isUncovered ? undefined : changed,
-    unjudged: [
-      ...unjudgedOf(setup, file, isUncovered ? undefined : changed),
-      ...(shortened ? [LATE_EXTRAS] : []),
-    ],
+    unjudged: unjudgedOf(setup, file, isUncovered ? undefined : changed),
     warnings: [
       ...when(isTimed, 'cost-uncounted', message, known?.advice ?? null),
       ...runWarnings(file, setup),

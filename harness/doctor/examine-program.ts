@@ -14,7 +14,7 @@ import type { Conduct } from '../../analysis/records/conduct.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import { describeViews } from '../cluster/members/describe-views.ts'
 import type { ProcessCluster } from '../cluster/processes/process-cluster.ts'
-import { chooseNetwork, fallbackNote } from '../cluster/recipe/choose-network.ts'
+import { chooseNetwork, completeRecipe, fallbackNote } from '../cluster/recipe/choose-network.ts'
 import { SEED_WORDS } from '../cluster/recipe/failure-text.ts'
 import { type StartedCluster, startCluster } from '../cluster/start-cluster.ts'
 import {
@@ -31,7 +31,7 @@ import { defaultSize } from '../subjects/cluster-size.ts'
 import { withoutShell } from '../subjects/command-line.ts'
 import { defaultProtocol, speaksContract } from '../subjects/from-adapter.ts'
 import type { MemberProgram } from '../subjects/implementation.ts'
-import { openSubject } from '../subjects/subject.ts'
+import { openSubject, type SubjectRequest } from '../subjects/subject.ts'
 import { mapCommands } from '../subjects/typed-commands.ts'
 import { restartChecks, takesSeedList, withAllPeers } from './command-forms.ts'
 import { SHOWN_CHARS_MAX } from './death-check.ts'
@@ -77,10 +77,10 @@ export async function examineImplementation(
   subjectSpec: string,
   signal: AbortSignal,
   note: (text: string) => void = () => {},
-  { saves = false, ...size }: Examination = {},
+  { saves = false, folder, ...size }: Examination & Pick<SubjectRequest, 'folder'> = {},
 ): Promise<DoctorCheck[]> {
   if (saves) refuseExistingAdapter()
-  const { program } = await openSubject(subjectSpec, { note })
+  const { program } = await openSubject(subjectSpec, { note, folder })
   if (!saves) return examineProgram(program, signal, note, size)
   if (program.typedCommand === undefined)
     refuse(`--save needs a quoted command, not ${subjectSpec}`, SAVE_EXAMPLE)
@@ -145,7 +145,10 @@ async function examineProgram(
         ...(await plainLogChecks(log, typedCommand, saves, setup)),
         ...(log.unseen.length > 0 ? linkLocalChecks(linkLocalLine) : []),
       ]
-    started = await startCluster(spec, { note, event, line: (_, text) => onLine(text) })
+    started = await startCluster(
+      { ...spec, recipe: await completeRecipe(spec) },
+      { note, event, line: (_, text) => onLine(text) },
+    )
   } catch (error) {
     if (signal.aborted) throw interrupted('interrupted before the members were ready')
     return [...ofStart, notReady(error, serverAdapter), ...linkLocalChecks(linkLocalLine)]

@@ -157,8 +157,8 @@ async function inCluster<const Outcome>(
     if (isContractEvent(text)) sawEvent.abort()
   }
   try {
-    const isVirtual = attempt.network === 'loopback' ? false : trial.isVirtual
-    await using cluster = await LoggedCluster.start({ ...trial, signal, isVirtual }, attempt, {
+    const network = attempt.network === 'loopback' ? attempt.network : trial.network
+    await using cluster = await LoggedCluster.start({ ...trial, signal, network }, attempt, {
       line,
     })
     const members = await LogTrial.start(cluster, contactMs)

@@ -1,9 +1,12 @@
 /** A small cluster of a program whose output is not understood yet. It starts with one member, and keeps all they print. */
+
 import { hostOf, portOf } from '../../analysis/readers/packets/address.ts'
-import { CONTRACT_EVENT } from '../cluster/adapted/event-watch.ts'
+import { contractSignIn } from '../cluster/adapted/event-watch.ts'
 import { readMemberSockets } from '../cluster/members/member-sockets.ts'
 import type { ProcessCluster } from '../cluster/processes/process-cluster.ts'
 import { startsInTurn } from '../cluster/processes/start-order.ts'
+import { completeRecipe } from '../cluster/recipe/choose-network.ts'
+import type { Needs } from '../cluster/recipe/recipe.ts'
 import { type ClusterSpec, type StartedCluster, startCluster } from '../cluster/start-cluster.ts'
 import { canSeeSockets } from '../machine/port-owner.ts'
 import { waitFor } from '../machine/wait.ts'
@@ -13,10 +16,8 @@ import { takesSeedList } from './command-forms.ts'
 import type { LogLine } from './patterns/trial-log.ts'
 import type { Environment } from './starting-adapter.ts'
 
-export type Trial = Pick<
-  ClusterSpec,
-  'program' | 'protocol' | 'signal' | 'isVirtual' | 'nodes' | 'basePort'
->
+export type Trial = Pick<ClusterSpec, 'program' | 'protocol' | 'signal'> &
+  Pick<Needs, 'network' | 'nodes' | 'basePort'>
 export type TrialObserver = { note(text: string): void; line(text: string): void }
 /** A way to start the program that may make it log more. */
 export type Launch = { readonly environment: Environment; readonly prefix?: readonly string[] }
@@ -67,7 +68,8 @@ export class LoggedCluster implements AsyncDisposable {
     }
     const launch = { prefix: [...ANNOUNCE, ...prefix], environment }
     const spec = { ...trial, program: { ...program, ...(adapted && { adapted }) }, launch }
-    const started = await startCluster({ ...spec, nodes: 1, seed: 1 }, { line })
+    const recipe = await completeRecipe({ ...trial, nodes: 1 })
+    const started = await startCluster({ ...spec, recipe, nodes: 1, seed: 1 }, { line })
     return new LoggedCluster(started, lines, trial)
   }
 
@@ -162,7 +164,8 @@ export class LoggedCluster implements AsyncDisposable {
 }
 
 export function isContractEvent(line: string): boolean {
-  return CONTRACT_EVENT.test(line)
+  const sign = contractSignIn(line)
+  return sign === 'ready' || sign === 'peers'
 }
 
 /** Starts members as the adapter does, but takes every line as a plain log line and reports no peer. */

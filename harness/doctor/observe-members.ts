@@ -5,7 +5,7 @@
 import { FORKED_ADVICE } from '../cluster/processes/startup-advice.ts'
 import { declaresLoopback, needsHostEach } from '../cluster/recipe/choose-network.ts'
 import { proveRecipe } from '../cluster/recipe/prove-recipe.ts'
-import { isVirtualIn, type Recipe } from '../cluster/recipe/recipe.ts'
+import { networkIn, type Recipe } from '../cluster/recipe/recipe.ts'
 import { rowsForAdapter } from '../cluster/recipe/table.ts'
 import type { StartedCluster } from '../cluster/start-cluster.ts'
 import { UserError } from '../machine/errors.ts'
@@ -41,7 +41,7 @@ export async function observeMembers(trial: Trial, observer: TrialObserver): Pro
   }
   const hasNamespaces = (await namespaceObstacle()) === undefined
   const mayMove = hasNamespaces && !declaresLoopback(program) && !needsHostEach(program)
-  const needs = { nodes, basePort, isVirtual: hasNamespaces ? undefined : false }
+  const needs = { nodes, basePort, network: hasNamespaces ? undefined : 'loopback' } as const
   const request = {
     ...trial,
     program: withoutPatterns(program),
@@ -65,7 +65,7 @@ export async function observeMembers(trial: Trial, observer: TrialObserver): Pro
     const runtimes = canSeeSockets() ? cluster.pids.flatMap(pidsOfTree).map(runtimeOf) : []
     const found = formation.problem === undefined ? recipe : {}
     return {
-      trial: { ...trial, isVirtual: hasNamespaces ? isVirtualIn(found) : undefined },
+      trial: { ...trial, network: hasNamespaces ? networkIn(found) : undefined },
       recipe: found,
       needsLoopback: mayMove && found.place === 'one-host',
       contactMs: network && formation.kind === 'unobserved' ? formation.contactMs : undefined,

@@ -67,7 +67,13 @@ export async function readInputs(
     ),
     ...listed
       .filter(({ kind, name }) => kind === 'binary' && paths.includes(name))
-      .map(({ name }) => blindSpot(name, `${name} is neither a text log nor a packet capture`)),
+      .map(({ name }) =>
+        blindSpot(
+          name,
+          `${name} is neither a text log nor a packet capture`,
+          'If it is UTF-16 without a byte order mark, save it as UTF-8.',
+        ),
+      ),
   ]
 }
 

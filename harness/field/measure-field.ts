@@ -26,10 +26,14 @@ import { readEnvironment } from '../machine/environment.ts'
 import { interrupted, UserError } from '../machine/errors.ts'
 import { isSameFile } from '../machine/files/named-paths.ts'
 import { writeWhole } from '../machine/files/write.ts'
-import { refuse } from '../machine/option.ts'
 import { type Context, type Plan, runPlan } from '../measurements/experiment/engine.ts'
 import { clusterExecutor } from '../measurements/experiment/executors.ts'
-import { differences, pinConditions, refuseChanges } from '../measurements/experiment/storage.ts'
+import {
+  differences,
+  pinConditions,
+  refuseChanges,
+  refuseOtherRelease,
+} from '../measurements/experiment/storage.ts'
 import { SCRIPTED, type Trial, type TrialResult } from '../measurements/experiment/trial.ts'
 import { exportFile } from '../pages/export-file.ts'
 import { unlessFailing } from '../pages/rendering.ts'
@@ -194,7 +198,7 @@ async function openField({ sides, design, observer, signal, resultsDir, owner }:
   await pinConditions(
     resultsDir,
     { programs, settings: {}, isRestart: field === newField },
-    { observer, owner },
+    { owner },
   )
   return { entrants, field }
 }
@@ -272,13 +276,8 @@ function saveField(folder: string, field: Field): Promise<void> {
 
 /** Adds the stored runs to a new plan. Implementations may be added or left out, but none may have changed. */
 export function resumeField(stored: Field, newField: Field): Field {
-  if (stored.schemaVersion !== newField.schemaVersion) {
-    refuse(
-      'the stored field comparison cannot be resumed: an earlier release measured it by another method',
-      'Measure under another --name. The stored results still open with --from or swimbench report.',
-    )
-  }
-  // A newer swimbench may word notes and predictions differently, and still continue the measurement.
+  if (stored.machine.swimbench !== newField.machine.swimbench)
+    refuseOtherRelease('the stored field comparison')
   const resumeConditions = ({ version, fingerprint, warmupS, defaults, tuned }: Entry) => {
     const settings = {
       defaults: defaults.settings,
@@ -294,7 +293,7 @@ export function resumeField(stored: Field, newField: Field): Field {
     entry.isOurs ? { ...entry, version: storedEntryOf(entry).version } : entry,
   )
   refuseChanges('the stored field comparison', [
-    ...differences({ ...stored.machine, swimbench: newField.machine.swimbench }, newField.machine),
+    ...differences(stored.machine, newField.machine),
     ...differences(stored.design, newField.design),
     ...planned.flatMap((entry) =>
       differences(resumeConditions(storedEntryOf(entry)), resumeConditions(entry)).map(

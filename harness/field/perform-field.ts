@@ -21,9 +21,9 @@ import {
   withDefaults,
 } from '../machine/option.ts'
 import { requireLinux } from '../machine/platform.ts'
-import { requireNetwork } from '../measurements/building/network-needs.ts'
 import { MeasurementHandle, type MeasurementKind } from '../measurements/measurement.ts'
 import type { Session } from '../measurements/session.ts'
+import { requireNetwork } from '../measurements/sides/network-needs.ts'
 import { jobs, out, resume } from '../run/options/common.ts'
 import { foldersOf } from '../store/out-folders.ts'
 import { isOwnResult } from '../store/own-result.ts'
@@ -82,7 +82,6 @@ export const fieldOptions = {
 
 const FIELD: MeasurementKind = {
   command: 'field',
-  options: fieldOptions,
   find: (name, resultsDir) => findMeasurement(name, resultsDir, FIELD_FILE),
 }
 

@@ -13,12 +13,11 @@ import type { Since } from '../../analysis/history/points.ts'
 import { useOfRun } from '../../analysis/judgement/findings/use-of-run.ts'
 import { METRICS } from '../../analysis/metrics/catalogue.ts'
 import { when } from '../../analysis/metrics/record-warnings.ts'
-import { currentName } from '../../analysis/records/former-names.ts'
 import type { Quantity } from '../../analysis/records/quantity.ts'
+import { type CommitLine, commitOnLine, readCommitLine } from '../building/checkout/commits.ts'
 import { closest } from '../machine/closest.ts'
 import { UserError } from '../machine/errors.ts'
 import { refuse } from '../machine/option.ts'
-import { type CommitLine, commitOnLine, readCommitLine } from '../measurements/building/commits.ts'
 import {
   BISECTION_FILE,
   BLOCKS_FILE,
@@ -178,7 +177,7 @@ export function metricsNamed(
   availableMetrics: readonly Quantity[],
 ): Quantity[] {
   const ids = availableMetrics.map(({ id }) => id)
-  return [...new Set(names.map(currentName))].map((name) => {
+  return [...new Set(names)].map((name) => {
     const metric = availableMetrics.find(({ id }) => id === name)
     if (metric !== undefined) return metric
     const closestName = closest(name, ids)

@@ -3,9 +3,14 @@
 import { labelled } from '../../analysis/compare/samples/sample-runs.ts'
 import type { Origin } from '../../analysis/compare/samples/series.ts'
 import { firstFew, plural } from '../../analysis/formatting/format.ts'
-import { sampleHistory, withOrigins } from '../../analysis/history/build-history.ts'
+import {
+  sampleHistory,
+  withOrigins,
+  withUnknownOrder,
+} from '../../analysis/history/build-history.ts'
 import { when } from '../../analysis/metrics/record-warnings.ts'
 import { readPlainSamples } from '../compare/samples/plain-samples.ts'
+import { askGit } from '../machine/git.ts'
 import { refuse } from '../machine/option.ts'
 import {
   type HistoryOptions,
@@ -19,22 +24,29 @@ const GAPS_NAMED = 3
 /** `argument` is a file, or `label=file`. */
 export async function readSampleHistory(
   argument: string,
-  { metrics, since, scenario, like, by }: HistoryOptions,
+  { metrics, since, scenario, like, by, folder }: HistoryOptions,
 ): Promise<ReadHistory> {
   if (scenario !== undefined || like !== undefined)
     refuse('--scenario and --like choose among recorded runs, not plain samples')
   const samples = await readPlainSamples(argument, by)
-  const { side, quantities, origins, about, problems, unreadable, failedRuns } = samples
+  const { quantities, about, problems, unreadable, failedRuns } = samples
+  const order = await orderOfCommits(samples.origins, folder)
+  const origins = order === 'newest first' ? samples.origins.toReversed() : samples.origins
+  const side =
+    order === 'newest first'
+      ? { ...samples.side, runs: samples.side.runs.toReversed() }
+      : samples.side
   const chosen = metrics === undefined ? samples.usual : metricsNamed(metrics, quantities)
   const named = chosen.map((quantity) => labelled(quantity, samples.title))
-  const history = withOrigins(
+  const found = withOrigins(
     sampleHistory(side, named, about, since && runsSince(since, origins)),
     origins,
   )
+  const history = order === 'unknown' ? withUnknownOrder(found) : found
   const unread = when(
     unreadable + failedRuns > 0,
     'unreadable-sample',
-    `the samples have ${plural(unreadable + failedRuns, 'problem')}${gapsText(origins)}`,
+    `the samples have ${plural(unreadable + failedRuns, 'problem')}${gapsText(samples.origins)}`,
     'Correct these entries. A line that starts with # is a comment.',
   )
   const layout = samples.layoutOf(new Set(chosen.map(({ id }) => id)))
@@ -46,6 +58,19 @@ export async function readSampleHistory(
     },
     problems,
   }
+}
+
+/** Only the repository knows the order of rows that are named by nothing but their commits. */
+async function orderOfCommits(
+  origins: readonly Origin[],
+  folder: string,
+): Promise<'oldest first' | 'newest first' | 'unknown'> {
+  const hashes = origins.filter(({ isBareCommit }) => isBareCommit).map(({ run }) => run)
+  const [first = '', last = ''] = [hashes[0], hashes.at(-1)]
+  const precedes = async (one: string, other: string): Promise<boolean> =>
+    (await askGit(folder, ['merge-base', '--is-ancestor', one, other])).ok
+  if (first === last || (await precedes(first, last))) return 'oldest first'
+  return (await precedes(last, first)) ? 'newest first' : 'unknown'
 }
 
 /** How many of the last runs are shown. */

@@ -26,7 +26,7 @@ import { newerModule } from '../machine/own-build/current-build.ts'
 import type { ExperimentObserver } from '../measurements/experiment/progress.ts'
 import type { Session } from '../measurements/session.ts'
 import { refuseInputsAsOutputs } from '../pages/refuse-outputs.ts'
-import { withOwnNames, withScenario } from '../run/options/scenario.ts'
+import { withScenario } from '../run/options/scenario.ts'
 import { performRun, runOptions } from '../run/perform-run.ts'
 import type { RunProgress } from '../run/run-options.ts'
 import { registerScenario } from '../run/scenarios/find-scenario.ts'
@@ -79,7 +79,7 @@ type WithSweep = WithScenario & {
 }
 
 type WithSubject = {
-  /** A name such as `serf`, a folder, an adapter or its file, or a command. Default: `swimbench.adapter.ts`, or else the built-in agent. */
+  /** A name such as `serf`, a folder, an adapter or its file, or a command. Default: `swimbench.adapter.ts`, the program of the last `swimbench run` in this folder, or else the built-in agent. */
   readonly implementation?: string | Adapter | undefined
 }
 
@@ -186,8 +186,7 @@ async function call<Result>(
     const key = typeof scenario === 'object' ? scope.use(registerScenario(scenario)).key : scenario
     if (sweep !== undefined) input['sweep'] = await sweepsOf(table, key, sweep)
     for (const subject of subjects) rememberSecrets(subject)
-    const own = await withOwnNames(scenarioOptions, key)
-    const fullInput = await withOwnNames({ scenario: key, ...own, ...input })
+    const fullInput = { scenario: key, ...scenarioOptions, ...input }
     await refuseInputsAsOutputs(subjects, fullInput)
     return (await libraryFunction(subjects, fullInput, callbackSession(stop, report))).result
   })
@@ -209,7 +208,7 @@ async function callNewerBuild<Result>(url: string, name: string, options: object
 async function sweepsOf(ours: OptionTable, scenario: unknown, sweep: unknown): Promise<string[]> {
   requireObject('sweep', sweep)
   const table = await withScenario(ours, scenario)
-  return Object.entries(await withOwnNames(sweep, scenario)).map(([name, values]) => {
+  return Object.entries(sweep).map(([name, values]) => {
     const option = 'set' in table && isOwnSetting(name) ? undefined : findOption(table, name)
     if (!Array.isArray(values)) invalidOption(`sweep.${name}`, 'an array', values)
     if (option === undefined) return `${name}=${values.join()}`

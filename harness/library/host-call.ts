@@ -1,6 +1,4 @@
 /** Wraps a call from another program. It handles cancellation, progress and errors, and returns plain JSON data. */
-import { withFormerFields } from '../../analysis/records/former-fields.ts'
-import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { maskedJson } from '../machine/credentials.ts'
 import { messageOf, UserError } from '../machine/errors.ts'
 import { enterHostProcess } from '../machine/host-process.ts'
@@ -32,7 +30,7 @@ export async function hostCall<Event, Result>(
     const result = await work(AbortSignal.any([signal, callbackFailed.signal]), report)
     callbackFailed.signal.throwIfAborted()
     // Exactly what --json prints: no undefined fields, and null for numbers that are not finite.
-    return JSON.parse(maskedJson(withFormerJson(result)))
+    return JSON.parse(maskedJson(result))
   } catch (error) {
     callbackFailed.signal.throwIfAborted()
     signal.throwIfAborted()
@@ -58,17 +56,5 @@ export function argumentsIn(options: Input): string[] {
           ? value
           : invalidOption(name, 'a non-empty string that does not start with "-"', value),
       ),
-  )
-}
-
-/** Adds the deprecated fields of release 0.1.0 to the run records in a command's result. */
-export function withFormerJson(result: unknown): unknown {
-  if (Array.isArray(result)) return result.map(withFormerJson)
-  return isRunRecord(result) ? withFormerFields(result) : result
-}
-
-function isRunRecord(value: unknown): value is RunRecord {
-  return (
-    typeof value === 'object' && value !== null && 'schemaVersion' in value && 'perAgent' in value
   )
 }

@@ -20,7 +20,7 @@ export function switchOffMemoryReducer(): void {
  * Tunes V8 for simulations. Once many objects from one allocation site have been long-lived, V8 allocates the rest in
  * the old generation, where only a major collection frees them. That cost 15 % more CPU for a crash among 10,000
  * members. V8's parallel scavenger would also take cores from the other simulating threads.
- * To check: `npm run bench:simulation` without this.
+ * To check: `npm run bench -- simulation` without this.
  */
 export function tuneHeapForSimulation(): void {
   if (isHostProcess()) return
@@ -30,7 +30,7 @@ export function tuneHeapForSimulation(): void {
 
 /**
  * For long runs: stops the young generation from growing, which would take this process from 320 to 520 MiB.
- * To check: `npm run bench:long`.
+ * To check: `npm run bench -- long`.
  */
 export function stopYoungGenerationGrowth(): void {
   if (isHostProcess()) return

@@ -1,14 +1,20 @@
-/** Splits a command string into words. No shell is involved, so quotes are the only special syntax. */
-
-/** Bare text, and text in quotes, up to the next space. */
-const WORDS = /(?:[^\s'"]+|'[^']*'|"[^"]*")+/g
-const QUOTED = /'([^']*)'|"([^"]*)"/g
+/** Splits a command string into words. No shell is involved, so quotes and backslashes are the only special syntax. */
+import { split } from 'shlex'
+import { refuse } from './option.ts'
 
 export function commandWords(text: string): string[] {
-  return text.match(WORDS)?.map((word) => word.replaceAll(QUOTED, '$1$2')) ?? []
+  try {
+    return split(text)
+  } catch {
+    return refuse(
+      `a quote is not closed, or a backslash escapes nothing, in the command: ${text}`,
+      `Write it as in a shell: "it's" or it\\'s for an apostrophe, and \\\\ for a backslash.`,
+    )
+  }
 }
 
-const LEADING_VARIABLES = /^\s*(?:env\s+)?(?:[A-Za-z_]\w*=(?:[^\s'"]|'[^']*'|"[^"]*")*\s+)+/
+const LEADING_VARIABLES =
+  /^\s*(?:env\s+)?(?:[A-Za-z_]\w*=(?:[^\s'"\\]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")*\s+)+/
 
 /** Divides `A=b ./mine` or `env A=b ./mine` before its program. The prefix is empty, or starts with `env`, which needs no shell. */
 export function splitVariables(text: string): { prefix: string; command: string } {

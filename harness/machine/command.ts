@@ -164,8 +164,8 @@ function isMissing(file: string, { cwd = '.', environment }: CommandOptions): bo
   )
 }
 
-/** Gives the user what programs have so far made as root. That also happens when this process ends, even by SIGKILL. */
-export function handOverFilesOfRoot(): void {
+/** Gives the user what programs have made as root. The guard does that if this process is killed. */
+function handOverFilesOfRoot(): void {
   const user = sudoUser()
   if (user !== undefined && rootFiles !== undefined) handOverRootFiles(rootFiles, user)
 }

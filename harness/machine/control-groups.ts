@@ -1,5 +1,7 @@
 /** Finds the control groups whose limits apply to this process. */
-import { dirname, join } from 'node:path'
+
+import { join } from 'node:path'
+import { withAncestors } from './files/read.ts'
 
 const ROOT = '/sys/fs/cgroup'
 
@@ -17,8 +19,4 @@ export function controlGroups(
   const group = (v1 ?? /^0::(\/.*)$/m.exec(memberships))?.[1] ?? '/'
   const root = v1 ? join(ROOT, controller) : ROOT
   return { version: v1 ? 1 : 2, folders: withAncestors(group).map((path) => join(root, path)) }
-}
-
-function withAncestors(path: string): string[] {
-  return path === '/' ? [path] : [path, ...withAncestors(dirname(path))]
 }

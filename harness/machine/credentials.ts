@@ -1,6 +1,6 @@
 /**
- * Remembers the secrets that this process was given, in commands, inherited variables and members' settings, and masks
- * each kind of text. What counts as a secret is decided in `analysis/readers/logs/secrets/` alone.
+ * Remembers the secrets that this process was given, in commands, inherited variables, `.env` files and members' settings, and
+ * masks each kind of text. What counts as a secret is decided in `analysis/readers/logs/secrets/` alone.
  */
 import { existsSync } from 'node:fs'
 import { stripVTControlCharacters } from 'node:util'
@@ -23,9 +23,11 @@ import {
   withParts,
 } from '../../analysis/readers/logs/secrets/settings.ts'
 import { maskSpans, type Span } from '../../analysis/readers/logs/secrets/spans.ts'
+import { envFilesAround, isEnvFile, variablesIn, workingFolder } from './files/env-files.ts'
 
 export const MASK = '***'
 const PATH_CHARS_MAX = 1024
+const AROUND_PATH = /[\s'"=;]+/
 const PLAIN_WORD = /^[a-z]{1,12}$/
 /** An inherited value such as `regression`, `node-1` or `short-pause` may also be a word of a result. */
 const RESULT_WORD = /^(?:[A-Za-z][a-z]{0,11}(?:[-_ ][a-z]{1,12})?-?\d{0,3}|\d{1,11})$/
@@ -41,6 +43,7 @@ const distinctSecrets = new KnownValues()
 /** Words that are among `allSecrets` only because they have the length of a key. */
 const possibleKeys = new Set<string>()
 const seenVariables = new Map<string, string>()
+const searchedFolders = new Set<string | undefined>()
 const publicNames = new Set<string>()
 
 /**
@@ -75,6 +78,7 @@ export function rememberSecrets(command: string): void {
     allSecrets.add(secret)
     if (!PLAIN_WORD.test(secret)) distinctSecrets.add(secret)
   }
+  rememberEnvFiles(command.split(AROUND_PATH))
   const masked = maskSpans(command, [...commandSpans(command), ...own.spansIn(command)], MASK)
   if (masked !== command) knownCommands.set(command, masked)
 }
@@ -82,6 +86,7 @@ export function rememberSecrets(command: string): void {
 /** Learns what an adapter gives a member. */
 export function rememberSettings(settings: MemberSettings): void {
   const { files } = settings
+  rememberEnvFiles(settings.args.join(' ').split(AROUND_PATH))
   const args = settings.args.map(withoutPublic)
   const environment = Object.fromEntries(
     Object.entries(settings.environment).filter(([name]) => !isPublic(name)),
@@ -103,9 +108,21 @@ export function rememberKey(key: Uint8Array): void {
   distinctSecrets.add(base64)
 }
 
-/** Learns the variables that members and builds inherit. An adapter or a calling program can change them at any time. */
+/** Learns the variables that members and builds inherit or load. An adapter or a calling program can change them at any time. */
 export function rememberEnvironment(environment: NodeJS.ProcessEnv = process.env): void {
-  const variables = Object.entries(environment)
+  rememberVariables(Object.entries(environment))
+  const folder = workingFolder()
+  if (searchedFolders.has(folder)) return
+  searchedFolders.add(folder)
+  if (folder !== undefined) rememberEnvFiles(envFilesAround(folder))
+}
+
+function rememberEnvFiles(paths: readonly string[]): void {
+  for (const path of paths.filter(isEnvFile))
+    rememberVariables([...Object.entries(process.env), ...variablesIn(path)])
+}
+
+function rememberVariables(variables: readonly [string, string | undefined][]): void {
   for (const [name, value = ''] of variables) {
     if (seenVariables.get(name) === value || isPublic(name)) continue
     seenVariables.set(name, value)
@@ -152,7 +169,7 @@ export function maskedJson(value: unknown, indent?: number): string {
 
 /** For text that is still to be parsed. It masks only the remembered secrets that nothing else can be taken for. */
 export function maskDistinct(text: string): string {
-  if (seenVariables.size === 0) rememberEnvironment()
+  if (searchedFolders.size === 0) rememberEnvironment()
   return maskSpans(text, privateSpans(distinctSecrets, text), MASK)
 }
 
@@ -205,7 +222,7 @@ export function maskReport(text: string): string {
 }
 
 function maskRemembered(text: string): string {
-  if (seenVariables.size === 0) rememberEnvironment()
+  if (searchedFolders.size === 0) rememberEnvironment()
   const masked = maskKnownCommands(text)
   return maskSpans(masked, allSecrets.spansIn(masked), MASK)
 }

@@ -50,6 +50,9 @@ export class ToolUnavailableError extends UserError {
   override readonly name: string = 'ToolUnavailableError'
 }
 
+/** No repeat of the run can succeed, so it ends the whole measurement. */
+export class LastingError extends UserError {}
+
 /** The `code` of a failed system call (`ENOENT`), when `error` is one. */
 export function systemCode(error: unknown): string | undefined {
   const code = (error as { code?: unknown } | undefined)?.code

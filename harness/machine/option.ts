@@ -16,8 +16,6 @@ type Details = {
   /** The heading in help. */
   readonly group?: string
   readonly char?: string
-  /** Former names of the flag. */
-  readonly aliases?: readonly string[]
   /** Stands for the value in help, such as `<duration>`. */
   readonly placeholder?: string
   readonly choices?: readonly string[]
@@ -132,13 +130,9 @@ export const share = optionType(
   { placeholder: '<share>' },
 )
 
-/** `rename` translates the former names of choices. */
-export function choice<const Name extends string>(
-  choices: readonly Name[],
-  rename = (text: string): string => text,
-): Define<Name> {
+export function choice<const Name extends string>(choices: readonly Name[]): Define<Name> {
   const parse = (text: string): Name => {
-    const match = choices.find((name) => name === rename(text))
+    const match = choices.find((name) => name === text)
     if (match !== undefined) return match
     const nearestName = closest(text, choices)
     const suggestion = nearestName === undefined ? '' : ` Did you mean ${nearestName}?`
@@ -209,10 +203,7 @@ export function textOf(name: string, { kind, unit = '' }: Option, value: unknown
 
 export function findOption(table: OptionTable, name: string): Option {
   if (Object.hasOwn(table, name)) return table[name] as Option
-  return refuseUnknown(
-    name,
-    Object.keys(table).map((known) => known.replace(SCENARIO_PREFIX, '')),
-  )
+  return refuseUnknown(name, Object.keys(table))
 }
 
 export function refuseUnknown(name: string, knownNames: readonly string[]): never {
@@ -224,14 +215,9 @@ export function refuseUnknown(name: string, knownNames: readonly string[]): neve
   return refuse(`unknown option ${name}`, advice)
 }
 
-/** Starts the name of each option of a user's scenario, so that it never equals one of ours. Its flag has no prefix. */
-export const SCENARIO_PREFIX = 'scenario.'
-
 /** Converts an option's name to that of its flag, without the leading dashes. */
 export function flagName(name: string): string {
-  return name
-    .replace(SCENARIO_PREFIX, '')
-    .replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
+  return name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
 }
 
 export function optionName(flag: string): string {

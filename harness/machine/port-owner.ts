@@ -24,6 +24,8 @@ export type Holder = {
 }
 
 const TABLES = ['udp', 'udp6', 'tcp', 'tcp6']
+/** A table of TCP sockets takes milliseconds to read, even an empty one, because the kernel searches those of all namespaces. */
+const WITHOUT_TCP = /^sockets: used [1-9].*^TCP: inuse 0 orphan \d+ tw 0 .*^TCP6: inuse 0$/ms
 const COMMAND_CHARS_MAX = 120
 const SWITCH_ENTRY = /\/harness\/network\/switch\/main\.[jt]s\0(?!loopback)/
 
@@ -41,11 +43,13 @@ export function canSeeSockets(): boolean {
 /** Every socket that is bound to a port in a process's network namespace, by default this process's. */
 export async function boundSockets(pid: number | 'self' = 'self'): Promise<BoundSocket[]> {
   if (!hasProc()) return listSockets()
-  const read = async (table: string) => {
-    const text = await readFile(`/proc/${pid}/net/${table}`, 'utf8').catch(() => '')
-    return socketsIn(text, table.startsWith('udp') ? 'udp' : 'tcp')
-  }
-  return (await Promise.all(TABLES.map(read))).flat()
+  const textOf = (file: string): Promise<string> =>
+    readFile(`/proc/${pid}/net/${file}`, 'utf8').catch(() => '')
+  const counts = (await Promise.all(['sockstat', 'sockstat6'].map(textOf))).join('')
+  const tables = WITHOUT_TCP.test(counts) ? TABLES.filter((one) => one.startsWith('udp')) : TABLES
+  const read = async (table: string): Promise<BoundSocket[]> =>
+    socketsIn(await textOf(table), table.startsWith('udp') ? 'udp' : 'tcp')
+  return (await Promise.all(tables.map(read))).flat()
 }
 
 /** A network namespace, and one of the processes in it. */

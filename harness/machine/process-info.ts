@@ -2,7 +2,7 @@
  * Reads process details from /proc, and the basic ones from `ps` where there is no /proc. A process may exit at any
  * moment, in which case the result is empty.
  */
-import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { basename } from 'node:path'
 import { findProcess, listProcesses, type PsRow } from './ps.ts'
 
@@ -113,17 +113,6 @@ export function readThreads(
   return namesIn(`/proc/${pid}/task`).map((name) => {
     return { tid: Number(name), name: readText(`/proc/${pid}/task/${name}/comm`).trimEnd() }
   })
-}
-
-/** The paths that it has open for writing. A descriptor's link has the owner's write bit then. */
-export function filesWrittenBy(pid: number): string[] {
-  return namesIn(`/proc/${pid}/fd`).flatMap((fd) =>
-    unlessGone([], () => {
-      const link = `/proc/${pid}/fd/${fd}`
-      const isWritten = (lstatSync(link).mode & 0o200) !== 0 && statSync(link).nlink > 0
-      return isWritten && statSync(link).isFile() ? [readlinkSync(link)] : []
-    }),
-  )
 }
 
 /** Whether one of its threads is running, or waits for a CPU or a disk. */

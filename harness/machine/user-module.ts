@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { resolve } from 'node:path'
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
 import type { Jiti } from 'jiti'
 import { decodeText } from '../../analysis/records/text-decoding.ts'
 
@@ -36,11 +37,11 @@ export function requireUserModule(path: string, virtualPath: string = path): unk
 }
 
 /**
- * Module loaders read only UTF-8 files, and only at their real path. For a file in another encoding or at a virtual
+ * Module loaders read only UTF-8 files, and only at their real path. For a file with a byte order mark or at a virtual
  * path, this evaluates the module and puts it into the loader's cache.
  */
 function preload(loader: Jiti, path: string, async: boolean, filename: string = path): unknown {
   const bytes = readFileSync(path)
-  if (!bytes.includes(0) && filename === path) return undefined
+  if (getBOMEncoding(bytes) === null && filename === path) return undefined
   return loader.evalModule(decodeText(bytes), { filename, async, forceTranspile: true })
 }

@@ -7,8 +7,8 @@ import type { Jobs } from '../run/options/common.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { findScenario } from '../run/scenarios/find-scenario.ts'
 import type { MemberProgram } from '../subjects/implementation.ts'
-import type { ProjectCommands } from './building/side.ts'
 import { storable, type Values } from './experiment/storage.ts'
+import type { ProjectCommands } from './sides/side.ts'
 
 export type BlockRunOptions = Omit<
   RunOptions,
@@ -19,6 +19,7 @@ export type BlockRunOptions = Omit<
   | 'signal'
   | 'thresholds'
   | 'tool'
+  | 'launch'
   | 'partner'
   | 'phasePosition'
 > & {
@@ -36,7 +37,7 @@ export type BlockRunOptions = Omit<
 }
 
 /** The run options that the user did not set, and that sizing may therefore choose. */
-export type Sizing = readonly ('durationMs' | 'nodes' | 'bareRtt' | 'isDuet')[]
+export type Sizing = readonly ('durationMs' | 'bareRtt' | 'isDuet')[]
 
 export function isParallel({ jobs = 1 }: Pick<BlockRunOptions, 'jobs'>): boolean {
   return jobs !== 1

@@ -4,33 +4,26 @@
  */
 import { basename, resolve } from 'node:path'
 import { shellWord } from '../../analysis/formatting/shell-word.ts'
+import { beginCommand } from '../building/checkout/command-scope.ts'
 import { isMasked } from '../machine/credentials.ts'
 import { UserError } from '../machine/errors.ts'
 import { lockFolder } from '../machine/files/folder-lock.ts'
-import {
-  flagName,
-  type Input,
-  type OptionTable,
-  readOptions,
-  refuse,
-  withDefaults,
-} from '../machine/option.ts'
+import { flagName, type Input, readOptions, refuse, withDefaults } from '../machine/option.ts'
 import { out, resume } from '../run/options/common.ts'
-import { withOwnNames } from '../run/options/scenario.ts'
 import { foldersOf } from '../store/out-folders.ts'
 import { lastStartedBy } from '../store/recorded-folders.ts'
 import { subjectOrDefault } from '../subjects/default-subject.ts'
-import { beginCommand } from './building/command-scope.ts'
-import { type Invocation, type MeasurementOwner, storedRequest } from './experiment/storage.ts'
-import { formerInvocation } from './recorded-command.ts'
+import {
+  type Invocation,
+  type MeasurementOwner,
+  refuseOtherRelease,
+  storedInvocation,
+} from './experiment/storage.ts'
 
 export type MeasurementKind = {
   readonly command: string
-  readonly options: OptionTable
   /** Returns the folder of the measurement with this id, prefix or path, or of the `latest` one. */
   find(name: string, resultsDir: string): Promise<string>
-  /** The kind's own plan file is enough to resume a measurement from a release that stored no options. */
-  readonly hasOwnPlan?: boolean
 }
 
 /** These options apply to one call, and are neither stored nor restored. */
@@ -113,21 +106,8 @@ export class MeasurementHandle implements MeasurementOwner, AsyncDisposable {
   async #restore(kind: MeasurementKind, folder: string): Promise<void> {
     await this.lock(folder)
     const id = basename(resolve(folder))
-    const { args, request } = await storedRequest(folder)
-    const stored =
-      args && request
-        ? { args, input: request }
-        : await formerInvocation(folder, kind.options, request)
-    if (stored === undefined && !kind.hasOwnPlan) {
-      refuse(
-        `${id} cannot be resumed from its id: the release that started it did not store its options`,
-        'Repeat the original command without --resume.',
-      )
-    }
-    const scenario = this.input['scenario'] ?? stored?.input['scenario']
-    const input = withoutPerCall(await withOwnNames(stored?.input ?? {}, scenario))
-    this.resumed = { folder, args: stored?.args ?? [], input }
-    this.input = await withOwnNames(this.input, scenario)
+    const stored = (await storedInvocation(folder)) ?? refuseOtherRelease(id)
+    this.resumed = { folder, ...stored }
     const missing = missingCredentials(this.resumed, this)
     if (missing.names.length > 0) {
       const given = this.args.length > 0 || Object.keys(this.invocation.input).length > 0

@@ -106,19 +106,15 @@ export const interleavedOptions = {
 
 /** The options that may be fitted to the subjects; undefined unless the scenario is the steady one. */
 export function sizingFrom(
-  { scenario, hosts, updates, peers }: BlockRunOptions,
+  { scenario, hosts, updates }: BlockRunOptions,
   given: Given<typeof interleavedOptions>,
   needs: { readonly baseline?: boolean; readonly page?: boolean } = {},
 ): Sizing | undefined {
   if (scenario !== 'steady' || hosts !== undefined) return undefined
   const hasBaseline = given.bareRtt ?? needs.baseline === true
   const isAdjustable = {
-    // These two are fitted to the number of RTT samples, which does not matter under load.
+    // It is fitted to the number of RTT samples, which does not matter under load.
     durationMs: given.duration === undefined && updates === undefined,
-    nodes:
-      (given.nodes ?? membersOf(given.start)) === undefined &&
-      updates === undefined &&
-      peers === undefined,
     bareRtt: !hasBaseline,
     isDuet: !given.serial && !hasBaseline && !needs.page,
   }

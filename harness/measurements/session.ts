@@ -4,7 +4,5 @@ import type { RunSession } from '../run/run-session.ts'
 import type { Context } from './experiment/engine.ts'
 
 export interface Session extends RunSession {
-  /** The result goes to a person at a terminal, and not to a program. */
-  readonly isAttended?: boolean | undefined
   experimentContext(): Promise<Context>
 }

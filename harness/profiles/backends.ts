@@ -14,9 +14,10 @@ import { inspector } from './inspector/inspector.ts'
 import { requireNode } from './inspector/node-process.ts'
 import { asyncProfiler } from './jvm/async-profiler.ts'
 import { askJvm } from './jvm/attach.ts'
-import { perf, perfMapPath } from './perf/perf.ts'
+import { perf } from './perf/perf.ts'
 import { runtimeOf } from './process-runtime.ts'
 import { fallsShort, pySpy, whyUnreadable } from './python/py-spy.ts'
+import { perfMapPath } from './symbols/perf-map.ts'
 import { zeroX } from './zero-x/zero-x.ts'
 
 export const BACKENDS: Readonly<Record<BackendName, Backend>> = {

@@ -188,8 +188,9 @@ export function loadAdvice(commandLine: readonly string[] | undefined): string {
   const program = basename(commandLine[0] ?? '').replace(/-server$/, '')
   const subject = isAgentCommand(commandLine)
     ? 'swimbench'
-    : (KNOWN.find(({ name }) => name === program)?.name ??
-      "'COMMAND {address} {seeds} {probeIntervalMs}'")
+    : KNOWN.find(({ name }) => name === program)?.name
+  // Only the author knows which of its arguments are addresses.
+  if (subject === undefined) return 'Send the process more traffic while it is profiled'
   return `To profile a busy cluster of this program, run: swimbench flamegraph ${subject}`
 }
 

@@ -3,6 +3,7 @@
 import { seededRandom } from '../../agent/runtime/random.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
+import { FIRST_LOOK_MS } from '../cluster/formation.ts'
 import type { Cluster } from '../cluster/members/cluster.ts'
 import { SimulatorDefect } from '../cluster/simulation/library/simulator-process.ts'
 import type { SimulationObserver } from '../cluster/simulation/simulated-process.ts'
@@ -31,11 +32,6 @@ export async function measure(
   run: Run,
   start: (run: Run, observer: MembersObserver) => Promise<Members>,
 ): Promise<void> {
-  await measureMembers(run, start)
-  for (const recorder of run.recorders) await recorder.explainAlone?.()
-}
-
-async function measureMembers(run: Run, start: Parameters<typeof measure>[1]): Promise<void> {
   await using _resources = run.resources
   run.recorders = recordersFor(run)
   for (const recorder of run.recorders) await recorder.open?.()
@@ -83,7 +79,7 @@ async function measureFormed(run: Run, members: Members): Promise<RunRecord['out
   const { cluster } = members
   const { options, observer, monitor } = run.plan
   run.isFormed = true
-  const warmupMs = isCutShort(run, members) ? 0 : options.warmupMs
+  const warmupMs = warmUpLeftMs(run, members)
   await applyConditions(run, cluster)
   await options.partner?.meet('formed')
   await step(run, 'warmUp', members)
@@ -113,6 +109,13 @@ async function measureFormed(run: Run, members: Members): Promise<RunRecord['out
   await cluster.stop()
   if (isComplete) return 'complete'
   return options.signal.aborted ? 'interrupted' : 'failed'
+}
+
+function warmUpLeftMs(run: Run, members: Members): number {
+  const { warmupMs, warmsUpAtOnce } = run.plan.options
+  if (isCutShort(run, members)) return 0
+  const hasWaited = warmsUpAtOnce && members.formation?.kind === 'unobserved'
+  return Math.max(0, warmupMs - (hasWaited ? FIRST_LOOK_MS : 0))
 }
 
 /** Members that have never sent a packet are measured only briefly, unless a gate, a scenario or a longer run may depend on more. */
@@ -179,7 +182,8 @@ async function runScenario(run: Run, members: Members): Promise<boolean> {
       (act, signal) => stageOn({ ...stage, signal }, act),
       end,
     )
-    if (!scenario.endsRun) await cluster.wait((stage.endsAtNs - cluster.nowNs()) / 1e6, end)
+    if (!scenario.endsRun && !observer?.timing)
+      await cluster.wait((stage.endsAtNs - cluster.nowNs()) / 1e6, end)
     await awaitSamples(cluster, measurement, options, end)
     for (const recorder of run.recorders) await recorder.extend?.(members, end)
     return true

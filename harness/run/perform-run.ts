@@ -18,7 +18,7 @@ import {
 } from '../machine/option.ts'
 import { nodesFrom, restToRest } from '../peers/peer-options.ts'
 import { defaultSize } from '../subjects/cluster-size.ts'
-import { subjectOrDefault } from '../subjects/default-subject.ts'
+import { resolveSubject } from '../subjects/default-subject.ts'
 import { EVENT_WAIT_MS } from '../subjects/observed-command.ts'
 import {
   conditionOptions,
@@ -76,7 +76,7 @@ export async function performRun(
   session: RunSession,
 ): Promise<RunOutcome> {
   const options = await planRun(subject, input, session)
-  awaitEventsIfGated(options, session)
+  planEventWait(options, session)
   // The programs that describe the machine answer while the code is loaded.
   void readEnvironment()
   const { recordRun } = await import('./run.ts')
@@ -96,12 +96,14 @@ export async function performRun(
   })
 }
 
-/** A gate may depend on what events report, so a gated run must not end before the first event is overdue. */
-function awaitEventsIfGated(options: RunOptions, { failOn = [] }: RunSession): void {
+/** A late event restarts the run. A gate may depend on what events report, so a gated run must not end before the first is overdue. */
+function planEventWait(options: RunOptions, { failOn = [] }: RunSession): void {
   const { program, thresholds = [], warmupMs, durationMs } = options
   const isGated = thresholds.length > 0 || failOn.some((gate) => gate !== 'exit')
   const endsEarly = EVENT_WAIT_MS.short + warmupMs + durationMs < EVENT_WAIT_MS.full
-  if (program.observed && isGated && endsEarly) program.observed.needsFullWait = true
+  if (program.observed === undefined) return
+  if (isGated && endsEarly) program.observed.needsFullWait = true
+  else if (options.scenario === 'steady') program.observed.coveredMs = warmupMs + durationMs
 }
 
 /** Validates the options, opens the subject and chooses values for the options that are not set. Starts no member. */
@@ -112,7 +114,9 @@ export async function planRun(
 ): Promise<RunOptions> {
   const input = await withConfigFile(runOptions, callerInput)
   const table = await withScenario(runOptions, input['scenario'])
-  const given = readOptions(table, input)
+  const note = (text: string): void => session.note(text)
+  const { spec: named, folder, cluster } = await resolveSubject(spec, input, note)
+  const given = readOptions(table, { ...input, ...cluster })
   const values = withDefaults(table, given)
   if (values.realtime && values.transport === 'dgram') {
     refuse('--realtime cannot be combined with --transport dgram')
@@ -121,13 +125,11 @@ export async function planRun(
   const workload = await workloadFrom(values)
   const thresholds = (values.threshold ?? []).map(readThreshold)
   const hosts = hostsFrom(values)
-  const note = (text: string): void => session.note(text)
-  const named = subjectOrDefault(spec, note)
   if (named !== undefined && named !== 'swimbench' && hosts === undefined) {
     const { announceUntimed } = await import('../cluster/recipe/choose-network.ts')
     await announceUntimed(session)
   }
-  const subject = await openMeasured(named, values, note)
+  const subject = await openMeasured(named, { ...values, folder }, note)
   const { isOurs, name } = subject.program
   const warmupMs = given.warmup ?? Math.max(values.warmup, subject.warmupMs)
   if (warmupMs < subject.warmupMs) {

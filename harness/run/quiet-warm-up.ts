@@ -5,6 +5,8 @@ import type { RunOptions } from './run-options.ts'
 const PROBES_PER_SECOND_MAX = 10
 /** The shortest baseline takes 300 ms, and begins when the harness has collected its garbage. */
 const WARM_UP_MS_MIN = 400
+/** The longest baseline takes half of this. */
+const OTHERS_WARM_UP_MS_MIN = 2000
 /** More than the share of the baseline RTT, which is measured meanwhile. */
 const SHARE_OF_RUN = 1 / 15
 
@@ -18,6 +20,13 @@ export function hasQuietWarmUp(options: RunOptions): boolean {
     warmupMs >= WARM_UP_MS_MIN &&
     (nodes * 1000) / protocol.probeIntervalMs <= PROBES_PER_SECOND_MAX
   )
+}
+
+/** Whether the baseline RTT is measured during the warm-up. Other programs may turn out to be too busy for that. */
+export function hasBaselineInWarmUp(options: RunOptions): boolean {
+  const { program, isSingleRun, warmupMs, hosts } = options
+  if (program.isOurs) return hasQuietWarmUp(options)
+  return isSingleRun === true && hosts === undefined && warmupMs >= OTHERS_WARM_UP_MS_MIN
 }
 
 /** The default warm-up, shortened for a short and quiet run. That only has to outlast the gossip about the joins. */

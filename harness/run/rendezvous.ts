@@ -1,7 +1,8 @@
 /** Lets runs that share the machine measure at the same time, so that none starts or stops while another measures. */
 
 /** A run is `ready` when it has done the work that precedes its measurement. */
-type Milestone = 'formed' | 'ready' | 'measured'
+const MILESTONES = ['formed', 'ready', 'measured', 'held'] as const
+type Milestone = (typeof MILESTONES)[number]
 
 /** One run's handle on the rendezvous. Dispose of it when the run ends, so that the other runs stop waiting for it. */
 export interface Partner extends Disposable {
@@ -12,11 +13,9 @@ export interface Partner extends Disposable {
 }
 
 export function rendezvous(count: number): Partner[] {
-  const milestones = {
-    formed: { missing: new Set<Partner>(), ...Promise.withResolvers<void>() },
-    ready: { missing: new Set<Partner>(), ...Promise.withResolvers<void>() },
-    measured: { missing: new Set<Partner>(), ...Promise.withResolvers<void>() },
-  }
+  const milestones = Object.fromEntries(
+    MILESTONES.map((name) => [name, { missing: new Set(), ...Promise.withResolvers() }]),
+  ) as Record<Milestone, { missing: Set<Partner> } & PromiseWithResolvers<void>>
   return Array.from({ length: count }, () => {
     const partner: Partner = {
       neighbourhood: milestones,
@@ -27,9 +26,7 @@ export function rendezvous(count: number): Partner[] {
         return promise
       },
       [Symbol.dispose]() {
-        void partner.meet('formed')
-        void partner.meet('ready')
-        void partner.meet('measured')
+        for (const name of MILESTONES) void partner.meet(name)
       },
     }
     for (const { missing } of Object.values(milestones)) missing.add(partner)

@@ -4,13 +4,15 @@ import { randomInt } from 'node:crypto'
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import { TRANSPORTS } from '../../agent/transport/transport.ts'
 import type { Threshold } from '../../analysis/metrics/thresholds.ts'
-import type { RttAssumption, TimedChoice } from '../../analysis/records/round-trip.ts'
+import type { RttAssumption, TimedKind } from '../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { FORWARDINGS } from '../../analysis/records/traffic.ts'
 import type { HostsChoice } from '../cluster/hosts/launchers/launcher.ts'
 import type { PhasePosition } from '../cluster/processes/probe-phases.ts'
 import type { ProcessCluster } from '../cluster/processes/process-cluster.ts'
+import type { ToolLaunch } from '../cluster/processes/tool-launch.ts'
 import type { SimulatorLaunch } from '../cluster/simulation/library/simulated-subject.ts'
+import type { StartedCluster } from '../cluster/start-cluster.ts'
 import type { UpdateLoad } from '../cluster/workload/update-options.ts'
 import { choice, integer, optionType, refuse, toggle, type Values } from '../machine/option.ts'
 import type { ToolName } from '../machine/tools/tool.ts'
@@ -28,6 +30,8 @@ export type MeasuredProgram = MemberProgram & {
   readonly commit: RunRecord['commit']
   /** The program is this build's agent and is not being compared, so it may use features that older builds lack. */
   readonly isSoleAgent?: true
+  /** For the build of a commit: throws if its files were not as they should be during the run that has just ended. */
+  readonly confirmFiles?: () => Promise<void>
 }
 
 /**
@@ -86,7 +90,7 @@ export const directOptions = {
   }),
   bareRtt: toggle(
     "Measure the machine's baseline RTT (no protocol) for up to 1.5 s before and after each run.",
-    { aliases: ['floor'], default: true, negatable: true },
+    { default: true, negatable: true },
   ),
   name: runName('Name of the run (default: derived from the time and the scenario).', {
     placeholder: '<name>',
@@ -152,6 +156,8 @@ export interface RunOptions
   /** Among scripted peers: after the scenario, measure until gossip is at rest again. */
   readonly untilRest?: true
   readonly warmupMs: number
+  /** Members that report no joins are warm `warmupMs` after they listen, however long it took to see their packets. */
+  readonly warmsUpAtOnce?: true
   /** Our agents skip their JIT warm-up, which is most of their start-up. Only for runs without sub-second timings. */
   readonly isCold?: boolean
   /** The scenario multiplies the members' CPU use, so a pool must keep room for that. */
@@ -161,7 +167,7 @@ export interface RunOptions
   /** The members count as formed once each has sent a packet, like those that report no joins. */
   readonly ignoresJoins?: true | undefined
   /** The kind of request that an inferred RTT is of, if an earlier run has chosen it. */
-  readonly timedChoice?: TimedChoice | undefined
+  readonly timedChoice?: TimedKind | undefined
   /** Null if the program has no presets. */
   readonly preset: string | null
   readonly protocol: ProtocolConfig
@@ -169,6 +175,10 @@ export interface RunOptions
   readonly spansOfPackets?: boolean
   /** Traces the members while measuring, except those that start during that time. */
   readonly tool?: ToolName
+  /** Starts the members for tools that the observer will attach. Their cycles and exchanges are then kept. */
+  readonly launch?: ToolLaunch
+  /** The tools attach during the window, so the harness keeps its priority. */
+  readonly isUntimed?: true
   /** Keeps the members from probing in step. */
   readonly phasePosition?: PhasePosition
   /** Evens out the RTTs of members that cannot be kept from probing in step. */
@@ -229,8 +239,32 @@ export type StartedMembers = Pick<ProcessCluster, 'pids' | 'traffic' | 'brokenBy
 /** `sentS` is on CLOCK_MONOTONIC. */
 export type AnsweredProbe = { readonly sentS: number; readonly rttS: number }
 
+/** What a run has timed so far. `handles` are the descriptors and threads of all members. */
+export type Glimpse = {
+  readonly samples: number
+  readonly samplesPerS: number
+  readonly medianS: number | undefined
+  readonly handles: number
+  /** The messages are still too few to tell whether any are probes. */
+  readonly awaitsMessages: boolean
+}
+
+export type OpenWindow = {
+  readonly members: StartedCluster
+  /** Has the members and the packet observer deliver their cycles, which costs CPU time. */
+  catchUp(): Promise<unknown>
+  glimpse(): Glimpse
+  readonly signal: AbortSignal
+}
+
 export interface RunObserver {
   started?(members: StartedMembers): void
+  /** The window of a run of processes has opened. */
+  opened?(window: OpenWindow): void
+  /** That window lasts until this resolves, and not for `durationMs`. */
+  timing?(window: OpenWindow): Promise<void>
+  /** The members of a complete run go on until this resolves. Of what they do meanwhile, only an exit is recorded. */
+  hold?(window: OpenWindow): Promise<void>
   /** The probes of the measurement window that were answered directly. */
   probed?(probes: readonly AnsweredProbe[]): void
   progress(progress: RunProgress): void

@@ -89,6 +89,8 @@ export class Run {
   isTraced = false
   /** Gives the harness its normal priority until the result is disposed of. */
   comeForward: () => Disposable | undefined = () => undefined
+  /** Set while the network puts off observing packets, which any request to it ends. This has it rest again. */
+  restObserver: (() => Promise<void>) | undefined
   network: Pick<VirtualNetwork, 'forwarding'> | undefined
   shield: Shield | undefined
   isFormed = false

@@ -16,13 +16,12 @@ import { finishFile } from '../machine/files/write.ts'
 import { ProcessSampler, readTicksPerSecond } from '../machine/process-sampler.ts'
 import { onAbort, onlyOnce } from '../machine/wait.ts'
 import { ChartRenderers } from '../pages/chart-renderers.ts'
-import { usedHostEach } from '../store/former-network.ts'
 import { newRunId } from '../store/run-id.ts'
 import { abandonRun, createRun } from '../store/store.ts'
 import { EVENT_WAIT_MS } from '../subjects/observed-command.ts'
 import { measure } from './measured-run.ts'
 import type { RunMonitor } from './pool/run-monitor.ts'
-import { hasQuietWarmUp } from './quiet-warm-up.ts'
+import { hasBaselineInWarmUp } from './quiet-warm-up.ts'
 import { budgetNote } from './record/capture-budget.ts'
 import { keepRun } from './record/keep-run.ts'
 import { refuseUndecidable } from './refuse-undecidable.ts'
@@ -65,7 +64,7 @@ export async function recordRun(
       const run = new Run({
         folders,
         options,
-        scenario: trial.recipe.place ? await plannedScenario(options, trial.recipe) : planned,
+        scenario: await plannedScenario(options, trial.recipe),
         trial,
         startedAt,
         environment,
@@ -96,17 +95,20 @@ async function recipeRequest(
   { world }: PlannedScenario,
   observer: RunObserver,
 ): Promise<RecipeRequest> {
-  const { program, protocol, signal, hosts, isSingleRun, resultsDir } = options
+  const { program, protocol, signal, hosts, isSingleRun } = options
   const needs = await clusterNeeds(options)
   const note = (text: string): void => observer.note(text)
   const request = { program, protocol, signal, note, isRemote: hosts !== undefined }
   if (!isSingleRun)
-    return { ...request, isSettled: true, needs: { ...needs, isVirtual: world !== 'local' } }
+    return {
+      ...request,
+      isSettled: true,
+      needs: { ...needs, network: world === 'local' ? 'loopback' : 'virtual' },
+    }
   return {
     ...request,
     // A live page can inject network faults.
     needs: { ...needs, prefersHosts: observer.spectator !== undefined },
-    usedHostEach: () => usedHostEach(resultsDir, program),
   }
 }
 
@@ -133,7 +135,7 @@ async function measureAndStore(
   misjudged: AbortSignal,
 ): Promise<RunRecord> {
   const { options } = run.plan
-  const needsBaseline = options.bareRtt && !hasQuietWarmUp(options) && !run.plan.earlierBareRtt
+  const needsBaseline = options.bareRtt && !hasBaselineInWarmUp(options) && !run.plan.earlierBareRtt
   const firstPhase = needsBaseline ? 'bare-rtt' : 'starting'
   using phases = new RunPhases(observer, run.state, firstPhase)
   run.phases = phases

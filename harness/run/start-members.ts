@@ -4,8 +4,10 @@ import { join } from 'node:path'
 import { Hosts } from '../cluster/hosts/hosts.ts'
 import { HostsSampler } from '../cluster/hosts/hosts-sampler.ts'
 import { singleCpuWarning } from '../cluster/hosts/single-cpu.ts'
+import type { CompleteRecipe } from '../cluster/recipe/recipe.ts'
 import { type ClusterSpec, startCluster } from '../cluster/start-cluster.ts'
 import { stopYoungGenerationGrowth } from '../machine/collect-garbage.ts'
+import { temporaryFolder } from '../machine/files/temporary-folder.ts'
 import { peersPlan } from '../peers/peers-plan.ts'
 import { EVENT_WAIT_MS } from '../subjects/observed-command.ts'
 import type { MembersObserver } from './measured-run.ts'
@@ -44,7 +46,8 @@ export async function openHosts(run: Run): Promise<Hosts | undefined> {
 }
 
 export async function startMembers(run: Run, observer: MembersObserver): Promise<Members> {
-  if (run.plan.scenario.world === 'simulated') return await startSimulated(run, observer)
+  const { recipe } = run.plan.scenario
+  if (recipe === undefined) return await startSimulated(run, observer)
   if (run.plan.options.durationMs >= LONG_MS) stopYoungGenerationGrowth()
   const watch: MembersObserver['started'] = (cluster, deadlineMs, network) => {
     // Under the shield only background threads wait for a CPU, which delays no probe.
@@ -53,16 +56,27 @@ export async function startMembers(run: Run, observer: MembersObserver): Promise
     run.plan.observer?.started?.(cluster)
     observer.started?.(cluster, deadlineMs, network)
   }
-  const started = await startCluster(clusterSpec(run), { ...observer, started: watch })
+  const spec = { ...clusterSpec(run, recipe), ...(await withPythonHook(run)) }
+  const started = await startCluster(spec, { ...observer, started: watch })
   const { formation, cluster } = started
   if (formation.kind === 'converged')
     run.convergenceS = (formation.atNs - cluster.startedAtNs) / 1e9
   return run.resources.use(started)
 }
 
-function clusterSpec(run: Run): ClusterSpec {
+/** Python is profiled from inside after the timed window, so it has to load the dormant hook at its start. */
+async function withPythonHook(run: Run): Promise<Pick<ClusterSpec, 'launch'>> {
+  const { program } = run.plan.options
+  if (!dividesRoundTrips(run) || program.isBuiltIn) return {}
+  const { pythonLaunch } = await import('../profiles/python/hook-launch.ts')
+  const { path } = run.resources.use(await temporaryFolder())
+  return { launch: { ...(await pythonLaunch(path, program)), isTimed: true } }
+}
+
+function clusterSpec(run: Run, recipe: CompleteRecipe): ClusterSpec {
   const { hosts } = run
   const { options, folders, scenario, monitor, trial } = run.plan
+  const hasTools = options.launch !== undefined
   const { receiver, exporter } = run.captures ?? {}
   const { rttSource, commit, isSoleAgent } = options.program
   return {
@@ -73,12 +87,13 @@ function clusterSpec(run: Run): ClusterSpec {
       : { key: false, realtime: false }),
     ...(options.defersTelemetry && { reportMs: DEFERRED_MS }),
     ...(options.tool && { launch: {} }),
+    keepsCycles: hasTools,
     name: folders.id,
     signal: run.stop,
     hosts,
     trial,
     peers: peersPlan(options.peers),
-    isVirtual: scenario.world === 'virtual-network',
+    recipe,
     forwarding: scenario.forwarding,
     neighbourhood: options.partner?.neighbourhood,
     ...(!scenario.needsMembership && { eventWaitMs: EVENT_WAIT_MS[monitor ? 'full' : 'short'] }),
@@ -89,7 +104,7 @@ function clusterSpec(run: Run): ClusterSpec {
         : {
             path: options.packets ? join(folders.traces, 'packets.pcapng') : undefined,
             exporter: options.spansOfPackets ? exporter : undefined,
-            pairs: dividesRoundTrips(run),
+            pairs: dividesRoundTrips(run) || (hasTools && !options.updates),
             timedChoice: options.timedChoice,
             isUnwatched: options.partner !== undefined,
             // A parallel run records no RTT, so it needs neither cycle inference nor a common RTT source.

@@ -16,7 +16,7 @@ const TITLE_END = 'swimbench</title>'
 /**
  * `labels` give the folder's name, which different inputs can share, as `before/rtt.csv` and `after/rtt.csv` do. Scripts read the
  * folder of that plain name, so it always gets the latest report. The report of other inputs is first moved to the name with their
- * digest. 0.13.0 wrote later inputs only to that longer name, so for the latest ones it is a link to the plain folder.
+ * digest. For the latest inputs that longer name is a link to the plain folder. It is returned, so that a printed path keeps its report.
  *
  * `args` are the inputs as the user wrote them. A folder that the user made is returned as it is, and gets no marker.
  */
@@ -37,12 +37,13 @@ export async function comparisonFolder(
   if (existsSync(plain) && !(await isReportFolder(plain))) return plain
   const previous = await inputsOf(plain)
   const own = `${plain}-${digest}`
-  if (previous !== undefined && previous !== digest) {
+  const isTaken = previous !== undefined && previous !== digest
+  if (isTaken) {
     await setAside(plain, `${plain}-${previous}`)
     if (!isLink(own) && (await inputsOf(own)) === digest) await finishFile(own, plain)
-    await linkToSibling(own, basename(plain))
   }
   await writeWhole(plain, INPUTS_FILE, digest)
+  if (isTaken || places.length > 0) await linkToSibling(own, basename(plain))
   return isLink(own) ? own : plain
 }
 

@@ -2,11 +2,13 @@
  * Decides whether swimbench made the folder of a result, and so may replace the reports in it. The folder's name proves nothing: a
  * user may have a `results` folder too, and may keep a copy of a record in it, beside a `report.md` of their own.
  */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { isGeneratedId, wasCreated } from '../machine/files/ownership.ts'
 import { writeNew } from '../machine/files/write.ts'
 import { jsonObject } from '../machine/json-object.ts'
+import { unlessGone } from '../machine/process-info.ts'
 import {
   BISECTION_FILE,
   BLOCKS_FILE,
@@ -64,9 +66,5 @@ function isFieldPart(name: string): boolean {
 }
 
 function idIn(path: string): unknown {
-  try {
-    return jsonObject(readFileSync(path, 'utf8'))?.['id']
-  } catch {
-    return undefined
-  }
+  return unlessGone(undefined, () => jsonObject(readFileSync(path, 'utf8'))?.['id'])
 }

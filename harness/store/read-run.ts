@@ -5,11 +5,12 @@ import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 import { plural } from '../../analysis/formatting/format.ts'
 import { parseAccuserStates } from '../../analysis/records/accuser-state.ts'
+import type { TableProblems } from '../../analysis/records/csv.ts'
 import type { ParsedRows } from '../../analysis/records/json-lines.ts'
 import { parsePacketEvidence } from '../../analysis/records/packet-evidence.ts'
-import { ProbeTableParser } from '../../analysis/records/probe-csv.ts'
+import { type ParsedProbes, parseProbeTable } from '../../analysis/records/probe-csv.ts'
 import type { ProbeTable } from '../../analysis/records/probe-table.ts'
-import { decodeChunks } from '../../analysis/records/text-decoding.ts'
+import { decodeText } from '../../analysis/records/text-decoding.ts'
 import { parseUnanswered } from '../../analysis/records/unanswered-ping.ts'
 import type { ViewChange } from '../../analysis/records/view-change.ts'
 import { parseViewChanges } from '../../analysis/records/view-csv.ts'
@@ -48,24 +49,18 @@ export async function readRunData(folder: string): Promise<RunData> {
 }
 
 /** `damage` is the gzip error of a truncated or corrupt file. The rows before the damage are still returned. */
-async function readProbes(
-  path: string,
-): Promise<ReturnType<ProbeTableParser['end']> & { readonly damage: unknown }> {
+async function readProbes(path: string): Promise<ParsedProbes & { readonly damage: unknown }> {
   const file = (await openRegular(path)).createReadStream()
-  // Errors of the pipeline surface in the loop below, so its callback can ignore them.
-  const text = decodeChunks(
-    pipeline(file, createGunzip(), () => {}),
-    { keepLineEnds: true },
-  )
-  const parser = new ProbeTableParser()
+  const chunks: Buffer[] = []
   let damage: unknown
   try {
-    for await (const chunk of text) parser.push(chunk)
+    // Errors of the pipeline surface in this loop, so its callback can ignore them.
+    for await (const chunk of pipeline(file, createGunzip(), () => {})) chunks.push(chunk)
   } catch (error) {
     if (systemCode(error)?.startsWith('Z_') !== true) throw error
     damage = error
   }
-  const read = parser.end()
+  const read = parseProbeTable(decodeText(Buffer.concat(chunks), { keepLineEnds: true }))
   if (damage !== undefined && read.probes.length === 0) throw damage
   return { ...read, damage }
 }
@@ -74,10 +69,7 @@ function damaged(path: string, error: unknown): string {
   return `${path} is damaged or truncated (${messageOf(error)}): only the part before the damage was read`
 }
 
-function unreadableLines(
-  path: string,
-  { problemCount, problems: [first] }: Omit<ReturnType<typeof parseViewChanges>, 'changes'>,
-): string {
+function unreadableLines(path: string, { problemCount, problems: [first] }: TableProblems): string {
   const where = first === undefined ? '' : `, the first on line ${first.line}: ${first.reason}`
   return `${path} has ${plural(problemCount, 'unreadable line')}${where}`
 }

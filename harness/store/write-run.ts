@@ -2,7 +2,6 @@
 
 import { encodeHistogram, type histogramOf } from '../../analysis/metrics/latency/rtt-histogram.ts'
 import type { AccuserState } from '../../analysis/records/accuser-state.ts'
-import { withFormerFields } from '../../analysis/records/former-fields.ts'
 import { formatJsonLines } from '../../analysis/records/json-lines.ts'
 import type { PacketEvidence } from '../../analysis/records/packet-evidence.ts'
 import { formatProbeTable } from '../../analysis/records/probe-csv.ts'
@@ -47,5 +46,5 @@ export async function writeRun(
 }
 
 export async function writeRecord(folder: string, record: RunRecord): Promise<void> {
-  await writeWhole(folder, 'record.json', jsonText(withFormerFields(record)))
+  await writeWhole(folder, 'record.json', jsonText(record))
 }

@@ -1,4 +1,5 @@
 /** Hashes the files that a member program consists of, so that a resumed measurement can name what has changed. */
+
 import { createHash } from 'node:crypto'
 import { createReadStream, statSync } from 'node:fs'
 import { readdir, readFile, stat } from 'node:fs/promises'
@@ -6,6 +7,7 @@ import { basename, dirname, extname, join, relative, resolve } from 'node:path'
 import { configFrom } from '../../agent/protocol/presets.ts'
 import { findProgram } from '../machine/command.ts'
 import { maskCommand } from '../machine/credentials.ts'
+import { unlessGone } from '../machine/process-info.ts'
 import type { MemberProgram } from './implementation.ts'
 import { sampleCommand } from './sample-command.ts'
 
@@ -107,12 +109,8 @@ async function filesReferencedBy(script: string, cwd: string): Promise<string[]>
 
 /** Undefined for anything but a regular file, including words that cannot be paths. */
 function modeOf(path: string): number | undefined {
-  try {
-    const stats = statSync(path, { throwIfNoEntry: false })
-    return stats?.isFile() === true ? stats.mode : undefined
-  } catch {
-    return undefined
-  }
+  const stats = unlessGone(undefined, () => statSync(path))
+  return stats?.isFile() === true ? stats.mode : undefined
 }
 
 async function hashFolder(folder: string): Promise<string> {

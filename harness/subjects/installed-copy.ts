@@ -1,7 +1,8 @@
 /** The messages for when a bare name selects an installed copy instead of the pinned version. */
+
+import { examineLibrary } from '../building/libraries/build-member.ts'
+import type { Library } from '../building/libraries/library.ts'
 import { type DoctorCheck, doctorCheck, type Machine } from '../machine/doctor/doctor-check.ts'
-import { examineLibrary } from './building/build-member.ts'
-import type { Library } from './building/library.ts'
 
 export function installedCopyNote({ name, pinned }: Library, version: string): string {
   return `Using the installed ${name} ${version}. For the pinned version, use ${name}@${pinned}.`

@@ -18,6 +18,8 @@ export const EVENT_WAIT_MS = {
 export class ObservedCommand {
   /** Turns every short wait for an event into the full one. */
   needsFullWait = false
+  /** How long the measurement itself goes on listening for an event. The start need not wait for that time. */
+  coveredMs = 0
   #hasEvents = false
   /** The longest wait for an event that has ended without one. */
   #silentMs = 0

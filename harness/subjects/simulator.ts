@@ -4,9 +4,8 @@
  */
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
-import type { Conditions } from '../network/conditions/conditions.ts'
+import type { Library } from '../building/libraries/library.ts'
 import type { Member } from './adapter.ts'
-import type { Library } from './building/library.ts'
 
 export type LibrarySimulator = {
   /** Builds the simulator, as one executable named after the library. */
@@ -17,8 +16,6 @@ export type LibrarySimulator = {
   readonly isRepeatable: boolean
   /** How every simulation differs from real processes. Reports list these after the adapter's notes. */
   readonly notes: readonly string[]
-  /** The conditions that it cannot model. They are refused. */
-  readonly unsupported?: readonly (keyof Conditions)[]
   /** An upper estimate of the simulator process's peak memory in an idle cluster. Under load it may double. */
   memoryBytes(nodes: number): number
   /** Approximations and known errors under these faults. Each has a code of its own that starts with `simulated-`. */

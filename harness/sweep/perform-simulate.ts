@@ -47,7 +47,7 @@ const ADVICE_RUNS_FACTOR = 4
 const sweepable = {
   duration: duration(
     'Measurement time of each run, in virtual time (default with --advise: 30m, or for a library 8 to 100 crashes).',
-    { char: 'd', aliases: ['for'], default: '30s' },
+    { char: 'd', default: '30s' },
   ),
   // The largest cluster takes 3 GiB, and a minute of CPU time for each crash.
   nodes: integer('Number of members, up to 100,000.', {
@@ -89,7 +89,6 @@ export const simulateOptions = {
 
 const SIMULATE: MeasurementKind = {
   command: 'simulate',
-  options: simulateOptions,
   async find(name, resultsDir) {
     const { findSurvey } = await import('./survey-store.ts')
     return (await findSurvey(name, resultsDir, 'simulate')).folder

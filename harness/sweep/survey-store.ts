@@ -32,10 +32,6 @@ const surveyPlan = z.object({
   command: z.enum(['simulate', 'compare']),
   /** The equivalent command line. */
   args: z.array(z.string()),
-  /** The arguments and options that started it. `--resume` reads them here only if `experiment.json` has none. */
-  request: z
-    .object({ sides: z.array(z.string()).readonly(), input: z.record(z.string(), z.unknown()) })
-    .optional(),
   seed: z.number().int().nonnegative(),
   /** Runs per point, unless the point has its own number. */
   rounds: z.number().int().positive(),
@@ -43,10 +39,6 @@ const surveyPlan = z.object({
   isSideBySide: z.boolean().optional(),
   /** So many rounds are then measured at the same time. Up to 0.8.0 it was one. */
   roundsAtOnce: z.number().int().positive().optional(),
-  /** Set if it has scripted peers, except by 0.7.0, whose runs among them neither settled nor waited for rest. */
-  isFromRest: z.literal(true).optional(),
-  /** Set if it has scripted peers, except up to 0.8.0, whose backlog included the joiners' gossip. */
-  hasOwnBacklog: z.literal(true).optional(),
   /** The `--every` of all rollouts that were given none, if their sizes differ. Up to 0.8.0 each size had its own default. */
   everyMs: z.number().positive().optional(),
   /** The goal of `--advise`: the target full detection time, and the limit on healthy members declared dead per day. */

@@ -7,7 +7,7 @@ import { isFailedRun } from '../../analysis/judgement/findings/invalid-runs.ts'
 import { healthyDeaths } from '../../analysis/metrics/detection/healthy-members.ts'
 import { costClauses } from '../../analysis/peers/cost-numbers.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
-import { networkOfSides } from '../cluster/recipe/choose-network.ts'
+import { isolatedNetwork, networkOfSides } from '../cluster/recipe/choose-network.ts'
 import { maskCommand } from '../machine/credentials.ts'
 import { UserError } from '../machine/errors.ts'
 import {
@@ -16,14 +16,6 @@ import {
   storedOptions,
   withWarmup,
 } from '../measurements/block-run-options.ts'
-import { announceNetwork, requireNetworkOfRuns } from '../measurements/building/network-needs.ts'
-import {
-  type Build,
-  buildSide,
-  refuseOverwritten,
-  resolveSide,
-} from '../measurements/building/side.ts'
-import { protocolOfBuild } from '../measurements/building/side-settings.ts'
 import { type Context, runPlan } from '../measurements/experiment/engine.ts'
 import { clusterExecutor, type Executor } from '../measurements/experiment/executors.ts'
 import { formingInTurn } from '../measurements/experiment/forming.ts'
@@ -42,6 +34,14 @@ import {
   type TrialOptions,
   type TrialResult,
 } from '../measurements/experiment/trial.ts'
+import { announceNetwork, requireNetworkOfRuns } from '../measurements/sides/network-needs.ts'
+import {
+  type Build,
+  buildSide,
+  refuseOverwritten,
+  resolveSide,
+} from '../measurements/sides/side.ts'
+import { protocolOfBuild } from '../measurements/sides/side-settings.ts'
 import { findScenario } from '../run/scenarios/find-scenario.ts'
 import { hasConditions } from '../run/scenarios/planned-scenario.ts'
 import { newId } from '../store/run-id.ts'
@@ -54,7 +54,6 @@ import {
   roundsOf,
   type StoredSurvey,
   type SurveyPlan,
-  surveyedPoints,
   surveyRunName,
   writeSurveyPlan,
 } from './survey-store.ts'
@@ -91,9 +90,6 @@ export async function measureSweep(
   request: SweepRequest,
 ): Promise<MeasuredSweep> {
   const { observer, resumed } = request
-  const hasPeers = points.some(({ runOptions }) => runOptions.peers !== undefined)
-  if (hasPeers && resumed && !resumed.plan.hasOwnBacklog)
-    return await resumeFormerSweep(points, request, resumed)
   const builds = await buildPoints(points, request)
   const subjects = points.flatMap(({ side }, index) => [
     implementationNamed(side),
@@ -120,7 +116,6 @@ export async function measureSweep(
   const layout = {
     points: planned,
     ...(isSideBySide && { isSideBySide, roundsAtOnce }),
-    ...(hasPeers && { isFromRest: true as const, hasOwnBacklog: true as const }),
     everyMs: resumed?.plan.everyMs,
   }
   const opened = await openSweep({ command: 'compare', ...layout }, request, {
@@ -135,8 +130,6 @@ export async function measureSweep(
     options.map(async (one) => hasConditions(await findScenario(one.scenario), one)),
   )
   if (options[0]) await announceNetwork(programs, { ...request, runOptions: options[0] })
-  // Our agent gets the virtual network too, where its traffic is counted.
-  const isVirtual = conditions.includes(true) || programs.every(({ isOurs }) => isOurs)
   const trialOptions = options.map((common, index) => {
     const { program, settings } = builds[index]?.build ?? {}
     return (
@@ -146,7 +139,7 @@ export async function measureSweep(
         protocol: protocolOfBuild(builds[index]?.build ?? {}, common.protocol),
         program: withCommonRttSource(program, programs),
         ...networkOfSides(programs, common),
-        ...(isVirtual && { network: common.network ?? 'virtual' }),
+        ...isolatedNetwork(programs, common.network, conditions.includes(true)),
         // If one point needs the virtual switch, all use it.
         forwarding:
           common.forwarding ?? (conditions.includes(true) ? ('switch' as const) : undefined),
@@ -180,37 +173,13 @@ async function withCommonPace(
   return paced
 }
 
-/** The costs that 0.8.0 and earlier releases measured among peers cannot share a table with today's. Its folder stays as it is. */
-async function resumeFormerSweep(
-  points: readonly SweepPoint[],
-  request: SweepRequest,
-  survey: StoredSurvey,
-): Promise<MeasuredSweep> {
-  const { plan } = survey
-  const stored = await surveyedPoints(survey)
-  if (stored.points.every(({ records }, point) => records.length >= roundsOf(plan, point)))
-    return { survey, problems: [] }
-  request.observer.note(
-    `An earlier release started ${plan.id}, and measured costs among peers in another way. A new sweep repeats all its runs.`,
-  )
-  return await measureSweep(points, { ...request, seed: plan.seed, resumed: undefined })
-}
-
 /** Writes the plan of a new sweep, or checks that a resumed one still has its sides, seed and conditions. */
 export async function openSweep(
   planFields: Pick<
     SurveyPlan,
-    | 'command'
-    | 'points'
-    | 'wish'
-    | 'search'
-    | 'isSideBySide'
-    | 'roundsAtOnce'
-    | 'isFromRest'
-    | 'hasOwnBacklog'
-    | 'everyMs'
+    'command' | 'points' | 'wish' | 'search' | 'isSideBySide' | 'roundsAtOnce' | 'everyMs'
   >,
-  { args, seed, rounds, resumed, resultsDir, observer, owner }: SweepRequest,
+  { args, seed, rounds, resumed, resultsDir, owner }: SweepRequest,
   conditions: Conditions,
 ): Promise<StoredSurvey> {
   const id = resumed?.plan.id ?? newId(planFields.command === 'simulate' ? 'simulate' : 'survey')
@@ -219,16 +188,13 @@ export async function openSweep(
     id,
     startedAt: resumed?.plan.startedAt ?? new Date().toISOString(),
     args: resumed?.plan.args ?? args,
-    request: resumed
-      ? resumed.plan.request
-      : owner && { sides: owner.invocation.args, input: owner.invocation.input },
     seed: seed ?? resumed?.plan.seed ?? randomInt(2 ** 32),
     rounds,
     ...planFields,
   })
   if (resumed !== undefined) refuseChanges(id, changesTo(resumed.plan, plan))
   const survey = { folder: resumed?.folder ?? join(resultsDir, id), plan }
-  await pinConditions(survey.folder, conditions, { observer, owner })
+  await pinConditions(survey.folder, conditions, { owner })
   await writeSurveyPlan(survey)
   return survey
 }

@@ -13,7 +13,6 @@ import {
 } from '../../analysis/packets/ping.ts'
 import { type ViewEvent, ViewTracker } from '../../analysis/packets/view-tracker.ts'
 import { RecentMap } from '../../analysis/readers/packets/recent-map.ts'
-import type { ProbeTable } from '../../analysis/records/probe-table.ts'
 import type { ViewChange } from '../../analysis/records/view-change.ts'
 import type { LiveDetails, LiveState } from '../../analysis/run/live/live-state.ts'
 import { LIVE_PROBES_MAX, type LiveSource } from '../run/live/spectator.ts'
@@ -91,13 +90,7 @@ export class WatchedSource implements LiveSource, Watcher {
             null,
         ),
       ),
-      story: {
-        label: '',
-        changes: this.#changes,
-        beganAtS: 0,
-        doubts: [],
-        probes: { table, intervalS: probeInterval(table) },
-      },
+      story: { label: '', changes: this.#changes, beganAtS: 0, doubts: [], probes: table },
       sizes: [],
       faults: [],
       detection: [],
@@ -117,11 +110,4 @@ export class WatchedSource implements LiveSource, Watcher {
     this.#changes.push({ atS: atNs / 1e9, agent, member, status, incarnation, why, by })
     if (this.#changes.length > CHANGES_MAX) this.#changes.splice(0, CHANGES_MAX / 2)
   }
-}
-
-/** The mean probe interval of the member with the most probes, because only local members are captured completely. */
-function probeInterval({ agent, sentAtS }: ProbeTable): number {
-  const byProber = Map.groupBy(sentAtS, (_, row) => agent[row])
-  const [times = []] = [...byProber.values()].sort((one, other) => other.length - one.length)
-  return times.length < 2 ? 1 : ((times.at(-1) ?? 0) - (times[0] ?? 0)) / (times.length - 1)
 }

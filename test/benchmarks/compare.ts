@@ -2,7 +2,7 @@
  * How quickly and how reliably `compare` decides, with default flags, on planted commits. Built-in subjects are built beforehand. A
  * project's builds are timed, because every command repeats them.
  *
- *   npm run bench:compare -- --subject agent|native|fixed|memberlist --out DIR [--tries 10] [--only no-op,slowdown,named,together,serial,resample]
+ *   npm run bench -- compare --subject agent|native|fixed|memberlist --out DIR [--tries 10] [--only no-op,slowdown,named,together,serial,resample]
  *
  * The slowdown is a busy wait of 15 % of the first no-op's p50. If the measured change is far from that, because the
  * machine's speed drifts, delete the tag `slowdown` in DIR's repository and set the wait with `--delay-us`.
@@ -21,7 +21,7 @@ import { parseArgs } from 'node:util'
 import { median, sampleStandardDeviation } from 'simple-statistics'
 import type { Comparison, MetricComparison } from '../../analysis/records/comparison.ts'
 import { readBlocks, storedPlan } from '../../harness/compare/blocks/block-set.ts'
-import { buildSide, resolveSide } from '../../harness/measurements/building/side.ts'
+import { buildSide, resolveSide } from '../../harness/measurements/sides/side.ts'
 import { startHog } from './compare/hog.ts'
 import { type Plant, plant, SUBJECTS } from './compare/planted.ts'
 import { resample } from './compare/resample.ts'

@@ -1,6 +1,6 @@
 /**
  * Measures the figures in docs/evidence/performance.md one at a time with the compiled CLI, and prints them as Markdown
- * table rows: `npm run bench:figures`. Takes about nine minutes.
+ * table rows: `npm run bench -- figures`. Takes about nine minutes.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
@@ -8,13 +8,9 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import {
-  checkDetection,
-  formatBytes,
-  formatDuration,
-  formatPercent,
-  parseRunRecord,
-} from '../../analysis/index.ts'
+import { formatBytes, formatDuration, formatPercent } from '../../analysis/formatting/format.ts'
+import { checkDetection } from '../../analysis/metrics/detection/agreement.ts'
+import { parseRunRecord } from '../../analysis/records/run-record.ts'
 import { storeSampleRun } from '../support/stored-run.ts'
 import { type ToldRecord, told } from '../support/told-record.ts'
 

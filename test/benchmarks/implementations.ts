@@ -3,7 +3,6 @@
  * combinations work. The runs are too short to compare the implementations.
  */
 import { parseArgs } from 'node:util'
-import { runDocument } from '../../analysis/index.ts'
 import type { Column } from '../../harness/cli/terminal/table.ts'
 import { messageOf, UserError } from '../../harness/machine/errors.ts'
 import { openMeasured } from '../../harness/run/options/subject.ts'
@@ -12,6 +11,7 @@ import { SCENARIOS } from '../../harness/run/scenarios/registry.ts'
 import { findImplementation } from '../../harness/subjects/registry.ts'
 import { shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+import { runDocument } from '../support/whole-run-document.ts'
 import { printTable } from './rtt/targets.ts'
 
 const { values, positionals } = parseArgs({

@@ -1,5 +1,5 @@
 /**
- * Measures the harness's cost for a long run and checks the accuracy of its statistics: `npm run bench:long`. Fake
+ * Measures the harness's cost for a long run and checks the accuracy of its statistics: `npm run bench -- long`. Fake
  * agents report a day of probe cycles (400 per second) and then ten million state changes, as fast as they are read.
  */
 import { readFile } from 'node:fs/promises'
@@ -11,10 +11,12 @@ import {
   formatCount,
   formatDuration,
   formatPercent,
+} from '../../analysis/formatting/format.ts'
+import {
   PERCENTILE_NAMES,
-  parseRunRecord,
   summarizeLatency,
-} from '../../analysis/index.ts'
+} from '../../analysis/metrics/latency/summarize-latency.ts'
+import { parseRunRecord } from '../../analysis/records/run-record.ts'
 import { runCommand } from '../../harness/machine/command.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { type ToldRecord, told } from '../support/told-record.ts'

@@ -1,5 +1,5 @@
 /**
- * Checks the virtual network against its targets: `npm run bench:network`. For the part `switch`, the hosts run a small
+ * Checks the virtual network against its targets: `npm run bench -- network`. For the part `switch`, the hosts run a small
  * C program (test/fixtures/c/udp-hosts.c), so nearly all of the measured cost is the network's.
  */
 import { spawnSync } from 'node:child_process'
@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { median } from 'simple-statistics'
-import { formatCount } from '../../analysis/index.ts'
+import { formatCount } from '../../analysis/formatting/format.ts'
 import type { Column } from '../../harness/cli/terminal/table.ts'
 import { runCommand, startCommand } from '../../harness/machine/command.ts'
 import type { Conditions } from '../../harness/network/conditions/conditions.ts'

@@ -99,7 +99,15 @@ async function besideReal(subject: string): Promise<void> {
     seed: number,
   ): Promise<StartedCluster> => {
     const environment = async () => ({ SWIMBENCH_COLD: '1' })
-    const spec = { ...size, program, protocol, seed, environment, isVirtual: true, signal: NEVER }
+    const spec = {
+      ...size,
+      program,
+      protocol,
+      seed,
+      environment,
+      recipe: { network: 'virtual', basePort: undefined },
+      signal: NEVER,
+    }
     const started = clusters.use(await startCluster({ ...spec, peers: peersPlan(size.peers) }))
     if (started.formation.kind !== 'converged') console.log(started.formation.problem.message)
     return started

@@ -1,4 +1,4 @@
-/** Prints the tables of published and simulated results in agreement/README.md: `npm run bench:published`, two minutes. */
+/** Prints the tables of published and simulated results in agreement/README.md: `npm run bench -- published`, two minutes. */
 import { EXPERIMENTS } from '../simulation/published/experiments.ts'
 import { printTable } from './rtt/targets.ts'
 

@@ -4,7 +4,7 @@
  * `node test/benchmarks/resilient-mechanisms.ts [--nodes 10] [--runs 100] [--only TEXT]`.
  */
 import { parseArgs } from 'node:util'
-import type { ProtocolConfig } from '../../agent/index.ts'
+import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import type { SimulatedCluster } from '../../harness/cluster/simulation/agent/simulated-cluster.ts'
 import type { Conditions } from '../../harness/network/conditions/conditions.ts'
 import { clusterOf, NEVER, type Setup } from '../simulation/published/experiment.ts'

@@ -183,7 +183,10 @@ async function rollOutReal(started: StartedCluster): Promise<Totals[]> {
 async function besideReal(subject: string): Promise<void> {
   const { program, protocol } = await openSubject(subject, { changed: SLOW })
   const spec = { program, protocol, nodes: REAL.members, seed: SEED, signal: NEVER }
-  await using started = await startCluster({ ...spec, isVirtual: true })
+  await using started = await startCluster({
+    ...spec,
+    recipe: { network: 'virtual', basePort: undefined },
+  })
   if (started.formation.kind !== 'converged') console.log(started.formation.problem.message)
   const options = {
     implementation: subject,

@@ -1,5 +1,5 @@
 /**
- * Checks the agent's fast path against its performance targets: `npm run bench:rtt`. Each part prints the measured
+ * Checks the agent's fast path against its performance targets: `npm run bench -- rtt`. Each part prints the measured
  * value, the target, and `ok` or `short`. Run the compiled file for real figures, so that the agents run compiled too.
  */
 import { randomInt } from 'node:crypto'

@@ -1,18 +1,19 @@
 /**
  * Measures how much cluster time one CPU second simulates, both idle and after a crash, and how that scales with cluster
- * size: `npm run bench:simulation`, about two minutes. Sizes are interleaved, so that other load affects all alike.
+ * size: `npm run bench -- simulation`, about two minutes. Sizes are interleaved, so that other load affects all alike.
  */
 import { parseArgs } from 'node:util'
 import { median } from 'simple-statistics'
-import { configFrom, seededRandom } from '../../agent/index.ts'
-import { formatCount, formatNumber } from '../../analysis/index.ts'
+import { configFrom } from '../../agent/protocol/presets.ts'
+import { seededRandom } from '../../agent/runtime/random.ts'
+import { formatCount, formatNumber } from '../../analysis/formatting/format.ts'
 import type { Column } from '../../harness/cli/terminal/table.ts'
 import { SimulatedCluster } from '../../harness/cluster/simulation/agent/simulated-cluster.ts'
 import { ratioOfRounds, shuffled } from './rtt/spread.ts'
 import { printTable } from './rtt/targets.ts'
 import { measureLibraries } from './simulated-libraries.ts'
 
-const HELP = `npm run bench:simulation -- [--sizes N,N] [--rounds N] [--seconds N] [--libraries]
+const HELP = `npm run bench -- simulation [--sizes N,N] [--rounds N] [--seconds N] [--libraries]
 
   --sizes N,N   members of each cluster, 100,1000,10000 by default; 100000 take three minutes a round
   --rounds N    how often each size is measured, in turns; 5 by default

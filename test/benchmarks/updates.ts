@@ -3,7 +3,7 @@
  * a core, and a heap that does not grow. CPU time is divided by the deliveries, so a busy machine does not
  * flatter it.
  *
- *     npm run bench:updates [-- SECONDS]
+ *     npm run bench -- updates [SECONDS]
  */
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'

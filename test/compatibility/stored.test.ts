@@ -3,14 +3,10 @@ import assert from 'node:assert/strict'
 import { existsSync, globSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
-import {
-  parseCaptureRecord,
-  parseComparison,
-  parseRunRecord,
-  type Warning,
-} from '../../analysis/index.ts'
+import { parseCaptureRecord } from '../../analysis/records/capture-record.ts'
+import { parseComparison } from '../../analysis/records/comparison.ts'
 import { parseCostMeasurement } from '../../analysis/records/cost.ts'
-import { withFormerFields } from '../../analysis/records/former-fields.ts'
+import { parseRunRecord, type RunRecord } from '../../analysis/records/run-record.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { RELEASES, type Release, unpackStored } from './releases.ts'
 
@@ -28,7 +24,33 @@ function storedPaths(release: Release, name: string): string[] {
 }
 
 function storedValues(text: string) {
-  return JSON.parse(text.replaceAll('"floor.p50"', '"bareRtt.p50"'))
+  return JSON.parse(
+    text
+      .replaceAll('"floor.p50"', '"bareRtt.p50"')
+      .replaceAll('"changesPerSecondMax"', '"capacityPerSecond"'),
+  )
+}
+
+/** Earlier releases stored some values under these names, instead of today's or beside them. */
+function withFormerFields(record: RunRecord) {
+  const { config, implementation, detection, faults, slowest, bareRtt } = record
+  const crashes = config.scenarioOptions['crashes'] ?? null
+  return {
+    ...record,
+    floor: bareRtt,
+    config: { ...config, protocol: implementation.settings, crashes },
+    detection: detection.map((one) => ({
+      ...one,
+      crashedAtS: one.goneAtS,
+      restartedAtS: one.backAtS,
+    })),
+    faults: faults.map((one) => ({
+      ...one,
+      atS: one.startedAtS,
+      member: one.to?.length === 1 ? one.to[0] : null,
+    })),
+    slowest: slowest.map((one) => ({ ...one, rttS: one.answerS })),
+  }
 }
 
 for (const release of RELEASES) {
@@ -43,7 +65,7 @@ for (const release of RELEASES) {
       assert.ok(parsed.ok)
       const { schemaVersion: _, ...values } = storedValues(text)
       // Reports derive this warning from the sample count.
-      values.warnings = values.warnings.filter(({ code }: Warning) => code !== 'few-samples')
+      values.warnings = values.warnings.filter(({ code }) => code !== 'few-samples')
       // Format 1 listed a restart as a fault of its own. It is now the end of the crash.
       const faults: { kind: string; atS: number }[] = values.faults
       const { true: restarts = [], false: others = [] } = Object.groupBy(
@@ -57,7 +79,7 @@ for (const release of RELEASES) {
       )
     }
     for (const text of stored('capture.json')) {
-      const { schemaVersion: _, ...record } = JSON.parse(text)
+      const { schemaVersion: _, ...record } = storedValues(text)
       assert.partialDeepStrictEqual(parseCaptureRecord(text), { ok: true, record })
     }
     for (const text of stored('comparison.json')) {

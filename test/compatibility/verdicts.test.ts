@@ -1,14 +1,13 @@
-/** Each release's commands give the exit code and verdict that they gave in that release, and print its JSON keys for its stored data. */
+/** Each release's commands give the exit code and verdict that they gave in that release. */
 import assert from 'node:assert/strict'
-import { existsSync, globSync } from 'node:fs'
+import { globSync } from 'node:fs'
 import { after, before, describe, test } from 'node:test'
 import { getOrInsert } from '../../analysis/records/get-or-insert.ts'
 import type { CliResult } from '../support/cli.ts'
 import { cliInProcess } from '../support/cli-in-process.ts'
 import { emptyCharts, simulationsInThisThread, untunedHeap, useMocks } from '../support/mocks.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
-import { missingFrom, RELEASES, type Release, readSnapshot, releasedKeys } from './releases.ts'
-import { keyPaths } from './surface.ts'
+import { RELEASES, type Release, readSnapshot } from './releases.ts'
 import { prepareFolder, type Row, rowOf } from './verdicts.ts'
 
 useMocks(emptyCharts, simulationsInThisThread, untunedHeap)
@@ -16,7 +15,7 @@ useMocks(emptyCharts, simulationsInThisThread, untunedHeap)
 /** Commands for which a later release gave another result, which wins. CHANGELOG.md lists each kind. */
 const SUPERSEDED: Readonly<Partial<Record<Release, readonly string[]>>> = {
   d7fabc1: [
-    'analyze-trace inputs/prose.txt',
+    'trace-syscalls inputs/prose.txt',
     'compare steady steady --seed 1 --fail-on inconclusive',
   ],
   '37d17c4': [
@@ -27,9 +26,27 @@ const SUPERSEDED: Readonly<Partial<Record<Release, readonly string[]>>> = {
 
 /** Wrong results that no later release has recorded, with what is right. CHANGELOG.md lists each kind. */
 const CORRECTED: Readonly<Record<string, Partial<Row>>> = {
+  // Bare numbers do not say that their fall is a gain.
+  'compare old=inputs/base.txt new=inputs/fast.txt --seed 1 --fail-on regression': {
+    exit: 1,
+    verdict: { verdict: 'inconclusive' },
+  },
   // Every run of the candidate crashed, and a gate does not pass without a usable run.
   'compare results/20261228-124420-compare-uuit/block-*-base results/20261228-124420-compare-uuit/block-*-candidate --seed 1 --fail-on regression':
     { exit: 1 },
+  // These had a ✗ for another row than the RTT, and passed the gate.
+  ...Object.fromEntries(
+    ['20261228-123140-compare-wqbq', '20261228-124306-compare-yhdj'].map((id) => [
+      `compare results/${id}/block-*-base results/${id}/block-*-candidate --seed 1 --fail-on regression`,
+      { exit: 99, verdict: { verdict: 'regression' } },
+    ]),
+  ),
+}
+
+/** A regression fails every gate. */
+function corrected(row: Row): Row {
+  const isRegression = row.verdict?.verdict === 'regression' && row.command.includes('--fail-on')
+  return { ...row, ...(isRegression && row.exit === 0 && { exit: 99 }), ...CORRECTED[row.command] }
 }
 
 const tableOf = (release: Release) => readSnapshot<Row[]>(release, 'verdicts')
@@ -58,26 +75,12 @@ for (const [index, release] of RELEASES.entries()) {
       return JSON.parse(stdout)
     }
 
-    for (const [line, keys] of releasedKeys(release).reading) {
-      test(`${line} prints every JSON key`, async () => {
-        assert.deepEqual(missingFrom(keyPaths(await jsonOf(line)), keys), [])
-      })
-    }
-
-    test('leave the pages of the commands above in the default folders of both releases', () => {
-      assert.ok(existsSync(`${folder.path}/charts/index.html`))
-      assert.ok(existsSync(`${folder.path}/flamegraph-diff/flamegraph-diff.html`))
-      // The stored comparison of 0.11.0 has profiles, and so a page of their difference.
-      const pages = globSync(`${folder.path}/results/comparisons/*/{index,flamegraph-diff}.html`)
-      assert.equal(pages.length, release === 'cbf066c' ? 3 : 2)
-    })
-
     // Some releases have a capture of another implementation, whose datagrams are not decoded.
     test('decode the datagrams of their raw capture as they did', async () => {
       const [trace = ''] = ['strace', 'bpftrace'].flatMap((tool) =>
         globSync(`traces/*/${tool}.txt`, { cwd: folder.path }),
       )
-      const { protocol } = (await jsonOf(`analyze-trace ${trace}`)).syscalls
+      const { protocol } = (await jsonOf(`trace-syscalls ${trace}`)).syscalls
       assert.partialDeepStrictEqual(protocol, readSnapshot(release, 'datagrams'))
     })
 
@@ -90,7 +93,7 @@ for (const [index, release] of RELEASES.entries()) {
           ? RELEASES.slice(index + 1)
               .flatMap(tableOf)
               .findLast((row) => row.command === command)
-          : { ...released, ...CORRECTED[command] }
+          : corrected(released)
         // Further findings and fields are additions.
         assert.partialDeepStrictEqual(current, expected ?? assert.fail('no later release has it'))
       })

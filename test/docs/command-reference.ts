@@ -6,22 +6,26 @@ import { loadCommands } from '../support/command-surface.ts'
 import { generatedPage } from './markdown.ts'
 
 const INTRODUCTION = `\`swimbench COMMAND -h\` shows examples and the main flags, and \`--help\` adds every detail. [Shared flags](#shared-flags) are
-described once, at the end. See also the [exit codes](../concepts/verdicts.md#exit-codes).`
+described once, at the end, and \`--help\` says which of them a command takes. See also the [exit codes](../concepts/verdicts.md#exit-codes).
+Without a subject, a command takes \`swimbench.adapter.ts\`, the program of the last \`run\` in this folder, or else the built-in agent.`
+
+/** The introduction says this once. */
+const DEFAULT_SUBJECT = / Default: swimbench\.adapter\.ts, .*built-in agent\.$/
 
 /** A longer list of choices has a page of its own. */
 const CHOICES_MAX = 8
 
 /** No other page describes these commands, so their sections have the description too. */
-const WITHOUT_GUIDE = ['bare-rtt', 'cluster', 'overhead', 'report']
+const WITHOUT_GUIDE = ['bare-rtt', 'cluster', 'overhead']
 
 export async function commandReference(): Promise<string> {
   const commands = (await loadCommands())
     .filter(({ hidden }) => !hidden)
     .sort((a, b) => (a.id < b.id ? -1 : 1))
-  const index = commands.map((one) => link(nameOf(one))).join(', ')
+
   const shared = sharedFlags(commands)
   const sections = commands.flatMap((command) => section(command, commands, shared))
-  const parts = [INTRODUCTION, `Commands: ${index}.`, ...sections, ...sharedSections(shared)]
+  const parts = [INTRODUCTION, ...sections, ...sharedSections(shared)]
   return generatedPage('Commands', parts)
 }
 
@@ -58,18 +62,6 @@ function sharedSections(shared: Shared[]): string[] {
   return ['## Shared flags', ...groups]
 }
 
-function sharedLine(rows: Row[], shared: Shared[]): string {
-  const groups = [...Map.groupBy(rows, ({ group }) => group)].map(([group, own]) => {
-    const all = new Set(shared.filter((one) => one.group === group).map(({ name }) => name))
-    const lacking = [...all].filter((name) => !own.some((one) => one.name === name))
-    const flags = (names: string[]) => names.map((name) => `\`--${name}\``).join(', ')
-    const heading = `[${group}](#${group}-flags)`
-    if (group === 'general') return `${heading} ${flags(own.map(({ name }) => name))}`
-    return lacking.length === 0 ? heading : `${heading} without ${flags(lacking)}`
-  })
-  return groups.length === 0 ? '' : `Shared flags: ${groups.join('; ')}.`
-}
-
 function section(command: Command.Loadable, all: Command.Loadable[], shared: Shared[]): string[] {
   const name = nameOf(command)
   const args = Object.values(command.args).map(({ name, multiple, description }) => {
@@ -77,25 +69,18 @@ function section(command: Command.Loadable, all: Command.Loadable[], shared: Sha
       Object.values(one.args).some((arg) => arg.description === description),
     )
     const isRepeated = first !== command && description.length > 100
-    const text = isRepeated ? `As for ${link(nameOf(first))}.` : description
+    const text = isRepeated
+      ? `As for ${link(nameOf(first))}.`
+      : description.replace(DEFAULT_SUBJECT, '')
     return item(`${name.toUpperCase()}${multiple ? '...' : ''}`, text)
   })
-  const rows = rowsOf(command)
-  const own = rows.filter(({ text }) => !shared.some((one) => one.text === text))
-  // A command's own variant of a flag does not count as missing from its group.
-  const listed = rows.filter(
-    (row) =>
-      !own.includes(row) ||
-      (row.group !== 'general' &&
-        shared.some((one) => one.name === row.name && one.group === row.group)),
-  )
+  const own = rowsOf(command).filter(({ text }) => !shared.some((one) => one.text === text))
   return [
     `## ${name}`,
     prose(
       WITHOUT_GUIDE.includes(name) ? `${command.summary} ${command.description}` : command.summary,
     ),
     [...args, ...own.map(({ text }) => text)].join('\n'),
-    sharedLine(listed, shared),
   ]
 }
 

@@ -1,8 +1,8 @@
 /** The published field comparison, from docs/field.json. Its charts have all values, so the page omits their tables. */
 import { readFileSync } from 'node:fs'
+import { renderMarkdown } from '../../analysis/documents/render/markdown.ts'
 import { fieldDocument } from '../../analysis/field/field-document.ts'
 import { fieldOverview } from '../../analysis/field/field-panels.ts'
-import { renderMarkdown } from '../../analysis/index.ts'
 import { type Field, parseField, type Variant } from '../../analysis/records/field.ts'
 import { generatedPage } from './markdown.ts'
 

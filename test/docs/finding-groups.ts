@@ -4,7 +4,7 @@ import { declarationOf, type FindingKind } from '../../analysis/records/findings
 
 export type Group = {
   readonly title: string
-  readonly meaning: string
+
   readonly remedy: string
   /** Separated by white space. */
   readonly kinds: string
@@ -15,35 +15,27 @@ export type Group = {
 export const GROUPS: readonly Group[] = [
   {
     title: 'A member crashed or hung',
-    meaning:
-      'A member exited, lost a thread or stopped responding, or it reported a data race or a broken contract.',
     remedy:
       "Read its last lines in the summary, and the rest in the run's `events.jsonl`. If the [failure](../concepts/failures.md) is new, `swimbench bisect` finds its commit.",
-    kinds: `exit thread-crash hung exit-on-stop thread-crash-on-stop hung-on-stop race violation excused-exit never-starts
-      candidate-failed failed-runs newest-failed configuration-failed unclear-failure trial-failed`,
+    kinds: `exit thread-crash hung exit-on-stop thread-crash-on-stop hung-on-stop race violation excused-exit
+      failed-runs newest-failed configuration-failed unclear-failure trial-failed`,
   },
   {
     title: 'Membership was wrong',
-    meaning:
-      'The cluster did not form or recover, a crash was missed, or healthy members were suspected or declared dead.',
     remedy:
       'If the cluster never formed, run `swimbench doctor` with your command. Otherwise the report shows who reported whom, and when. Compare those times with your [probe and suspicion timeouts](../guides/faults-and-settings.md).',
     kinds: `not-formed not-converged peers-unknown wrong-member-list fell-apart crashes-missed false-deaths not-recovered
-      recovery-unseen members-isolated false-suspicions deaths-unjudged disturbed-suspicions strangers members-dropped added-load not-steady incomplete`,
+      recovery-unseen members-isolated false-suspicions deaths-unjudged strangers members-dropped added-load not-steady incomplete`,
   },
   {
     title: 'Probing went wrong',
-    meaning:
-      'Probes were skipped, late or unanswered, or they left a member out. The RTT covers only the answered ones.',
     remedy:
-      'Look at [the slowest probes](../guides/slow-probes.md) and the table of members in the report. If all members are affected, try a longer probe interval or fewer members.',
+      'The RTT covers only answered probes. Look at [the slowest ones](../guides/slow-probes.md) and the table of members in the report. If all members are affected, try a longer probe interval or fewer members.',
     kinds: `probes-unanswered probes-skipped many-cycles-skipped cycles-skipped late-acks no-packets not-probing not-probed
-      probes-timed-out overwhelmed requests-unjudged`,
+      probes-timed-out error-replies requests-untimed overwhelmed requests-unjudged`,
   },
   {
     title: 'Updates were not carried',
-    meaning:
-      'Updates were lost, damaged or repeated, or they came faster than gossip could spread them.',
     remedy:
       "Lower the rate to [find the cluster's capacity](../guides/updates.md). If it happens at a low rate too, check how the program queues and retransmits its broadcasts.",
     kinds: `saturated updates-damaged updates-lost updates-missed updates-unknown updates-repeated backlog gossip-saturated
@@ -51,34 +43,26 @@ export const GROUPS: readonly Group[] = [
   },
   {
     title: 'Leaks, floods and errors',
-    meaning: 'A member kept growing, sent far too much, or logged errors.',
     remedy:
       '`swimbench flamegraph --memory` shows [which code holds the memory](../guides/flame-graphs.md). The report lists the errors and the traffic.',
-    kinds:
-      'flood growth cpu-overload logged-error memory-growth many-errors log-cut malformed-datagrams',
+    kinds: 'flood growth cpu-overload logged-error memory-growth malformed-datagrams',
   },
   {
     title: 'The machine was unfit',
-    meaning:
-      'The machine lacked CPU time, memory or a working network. That does not count against your program.',
     remedy:
-      'Stop other work, or use fewer `--nodes` or `--jobs`, and measure again. `swimbench doctor` checks the machine.',
+      'These do not count against your program. Stop other work, or use fewer `--nodes` or `--jobs`, and measure again. `swimbench doctor` checks the machine.',
     kinds: 'below-noise-floor cpu-saturated busy-machine cpu-stolen cores-exhausted not-saved',
     takes: 'machine',
   },
   {
     title: 'An instrument failed',
-    meaning:
-      'A part of swimbench, or a tool that it runs, failed or fell behind. That does not count against your program.',
     remedy:
-      'Check the tools with `swimbench doctor`, and measure again with less load. If it happens on an idle machine too, report it with the record.',
-    kinds: 'spans-lost telemetry-dropped',
+      'These do not count against your program. Check the tools with `swimbench doctor`, and measure again with less load. If it happens on an idle machine too, report it with the record.',
+    kinds: 'spans-lost',
     takes: 'swimbench',
   },
   {
     title: 'The adapter or input is wrong',
-    meaning:
-      "swimbench could not read a member's output, its symbols or a file, or the inputs do not belong together.",
     remedy:
       'The warning names the pattern or file. Test an [adapter](adapters.md) with `swimbench doctor .`, and compare a file with the [supported formats](samples.md).',
     kinds:
@@ -87,26 +71,21 @@ export const GROUPS: readonly Group[] = [
   },
   {
     title: 'The change was not measured',
-    meaning:
-      'The builds lack your change, the workload did not run it, or the two sides did different work.',
     remedy:
       "Check that the adapter's `build` makes the program that its `command` starts, from files that git tracks. If the code did not run, choose a [scenario](scenarios.md) or settings that reach it.",
-    kinds: `shared-file may-share-program identical-programs change-not-built other-program other-variables adapters-differ cost-unreached not-compared less-work
-      cost-unachieved work-undone`,
+    kinds: `shared-file identical-programs change-not-built other-program cost-unreached less-work
+      work-undone`,
   },
   {
     title: 'There is too little evidence',
-    meaning: 'The measurement was interrupted, too short or too noisy for an answer.',
     remedy:
       'Continue an interrupted comparison with `--resume latest`. Otherwise measure for longer, or on a quieter machine.',
-    kinds: `interrupted stopped stopped-early out-of-time looks-worse inconclusive updates-unjudged cost-unfinished cost-undecided
-      case-undecided no-culprit goal-unclear undiagnosed few-samples too-few-runs too-few-for-change-points newest-left-out
-      rtt-limit-unproven probe-unproven few-requests doubtful-runs rtt-unmeasured suspicions-unreported`,
+    kinds: `interrupted stopped-early inconclusive updates-unjudged cost-unfinished cost-undecided
+      case-undecided goal-unclear few-samples too-few-runs too-few-for-change-points newest-left-out
+      probe-unproven few-requests doubtful-runs rtt-unmeasured suspicions-unreported`,
   },
   {
     title: 'The answer itself',
-    meaning:
-      'The measurement worked, and found a regression, a missed threshold, a failed case or an incident.',
     remedy:
       "Take the summary's next step. To make such an answer fail a build, [set a gate](../guides/gating.md).",
     kinds: 'misconfigured',
@@ -114,8 +93,8 @@ export const GROUPS: readonly Group[] = [
   },
   {
     title: 'Notes',
-    meaning: 'These say what was not measured, or how to read the figures. The result keeps its ✓.',
-    remedy: 'Nothing, unless you need what was left out. `--full` prints all notes.',
+    remedy:
+      'These say what was not measured, or how to read the figures, and the result keeps its ✓. `--full` prints all notes.',
     kinds: '',
     takes: 'none',
   },

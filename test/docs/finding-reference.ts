@@ -1,25 +1,18 @@
-/** The page on findings: their groups with remedies, and an index of the declared codes. */
+/** The page on findings: their groups, each with its remedy and its declared codes. */
 import assert from 'node:assert/strict'
 import {
   declarationOf,
   FINDING_KINDS,
   type FindingKind,
 } from '../../analysis/records/findings/finding.ts'
-import { GROUPS, groupOf, listedIn } from './finding-groups.ts'
-import { code, generatedPage, table } from './markdown.ts'
+import { GROUPS, type Group, groupOf, listedIn } from './finding-groups.ts'
+import { code, generatedPage } from './markdown.ts'
 
-const INTRODUCTION = `A finding is something that swimbench noticed while it measured. A summary shows it in one of three ways:
+const INTRODUCTION = `A finding is something that swimbench noticed while it measured. JSON lists findings by these codes, under \`warnings\` and \`flaws\`.
+A code's [mark](../concepts/verdicts.md#marks) is the one that it gives its result, and a code without one is a note.
+A comparison weighs the findings of its runs [against those of the base](../concepts/failures.md).`
 
-- A line with \`!\` is a warning: swimbench saw something that affects the result. Its remedy follows.
-- A line without a mark says what was not measured, or describes the machine.
-- A limit of the method, which any run could have, appears only with \`--full\` and in the report.
-
-Find your warning's group below, or look its code up in the [index](#index-of-codes).`
-
-const INDEX = `JSON lists findings by these codes, under \`warnings\` and \`flaws\`. The [mark](../concepts/verdicts.md#marks) is the one that the
-finding gives its result, if any. A comparison weighs the findings of its runs [against those of the base](../concepts/failures.md).`
-
-const MARKS = { fail: '✗', deny: '!', none: '' }
+const MARKS = { fail: ' (✗)', deny: ' (!)', none: '' }
 
 export function findingReference(): string {
   const undeclared = GROUPS.flatMap(listedIn).filter(
@@ -28,25 +21,21 @@ export function findingReference(): string {
   assert.deepEqual(undeclared, [], 'finding-groups.ts lists kinds that are not declared')
   return generatedPage('Findings', [
     INTRODUCTION,
-    ...GROUPS.flatMap(({ title, meaning, remedy }) => [
-      `## ${title}`,
-      meaning,
-      `**What to do:** ${remedy}`,
-    ]),
-    '## Index of codes',
-    INDEX,
-    table(['Codes', 'Meaning', 'Mark', 'Group'], FINDING_KINDS.toSorted().map(indexRow)),
+    ...GROUPS.flatMap((group) => [`## ${group.title}`, group.remedy, listOf(group)]),
   ])
 }
 
-function indexRow(kind: FindingKind): string[] {
-  const { storedAs = [], meaning, policy } = declarationOf(kind)
-  const { title } = groupOf(kind)
-  const anchor = title.toLowerCase().replaceAll(',', '').replaceAll(' ', '-')
-  return [
-    [kind, ...storedAs].map(code).join(', '),
-    meaning,
-    MARKS[policy.effect],
-    `[${title}](#${anchor})`,
-  ]
+/** A note needs no remedy, and its message says what it means. */
+function listOf(group: Group): string {
+  const kinds = FINDING_KINDS.filter((kind) => groupOf(kind) === group).toSorted()
+  return group.takes === 'none' ? `${kinds.map(codesOf).join(', ')}.` : kinds.map(item).join('\n')
+}
+
+function codesOf(kind: FindingKind): string {
+  return [kind, ...(declarationOf(kind).storedAs ?? [])].map(code).join(', ')
+}
+
+function item(kind: FindingKind): string {
+  const { meaning, policy } = declarationOf(kind)
+  return `- ${codesOf(kind)}${MARKS[policy.effect]}: ${meaning}`
 }

@@ -47,7 +47,7 @@ export const STEPS: readonly (Step | Unrun)[] = [
   { command: /--advise/, because: 'it downloads the library; see simulators.test.ts' },
   { command: /^bisect /, because: 'it needs a history with a fault; see misconduct.real.test.ts' },
   { command: /--namespace/, because: 'it needs Kubernetes; see kubernetes.test.ts' },
-  { command: /^watch /, because: 'it captures a real port until Ctrl-C; see explain.test.ts' },
+
   { command: /^run .*--sweep/, because: 'it makes nine runs; see peer-options.test.ts' },
   { command: /--cost/, because: 'its work cannot be shortened; see cost.test.ts' },
   { command: /^doctor /, because: 'tutorial.test.ts runs it' },
@@ -71,10 +71,7 @@ export const STEPS: readonly (Step | Unrun)[] = [
     command: /^flamegraph( --backend 0x| :7946)?$/,
     because: 'flamegraph.test.ts and profile-node-member.test.ts run them',
   },
-  {
-    command: /^flamegraph \. --peers/,
-    because: 'the previous step of its guide is of the same kind',
-  },
+
   { command: /^compare .*--sweep/, because: 'jobs.test.ts and survey.test.ts run sweeps' },
   {
     command: /^compare(| main| HEAD~1 HEAD| .*--all.*)$/,
@@ -131,7 +128,7 @@ export const STEPS: readonly (Step | Unrun)[] = [
 
   {
     command: /^flamegraph diff/,
-    swap: { '20261228-192836': 'before.pprof', latest: 'after.pprof' },
+
     prints: /flamegraph-diff\.html/,
   },
   { command: /^flamegraph \S+\.pprof/, prints: /flamegraph\.html/ },

@@ -43,9 +43,9 @@ export function metricReference(): string {
   return generatedPage('Metrics', [INTRODUCTION, ...sections])
 }
 
-/** A key such as `rtt.*` stands for all percentiles of a quantity, and their mean. */
+/** A key such as `rtt.*` stands for all percentiles of a quantity, and their mean. A key can have several ids, separated by spaces. */
 function isMeant(key: string, { id }: Definition): boolean {
-  return id === key || id.replace(PERCENTILE, '.*') === key
+  return key.split(' ').includes(id) || id.replace(PERCENTILE, '.*') === key
 }
 
 function namesOf(key: string, metrics: readonly Definition[]): [ids: string, unit: string] {

@@ -1,28 +1,10 @@
-/** Messages, reports and alert rules name pages of the manual. Those names keep working, also if a release wrote them. */
+/** Messages, reports and alert rules name pages of the manual. */
 import assert from 'node:assert/strict'
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { anchorsOf, linksOf } from './markdown.ts'
-
-/** Released pages that have moved, and where their text is. No released message names an anchor in them. */
-const RELEASED = {
-  'docs/adapters.md': 'docs/reference/adapters.md',
-  'docs/your-implementation.md': 'docs/reference/adapters.md',
-  'docs/fault-injection.md': 'docs/reference/scenarios.md',
-  'docs/simulation.md': 'docs/evidence/models.md',
-  'docs/monitoring.md': 'docs/reference/monitoring.md',
-  'docs/reference/doctor.md': 'docs/guides/your-implementation.md',
-  'docs/reference/explain.md': 'docs/guides/diagnosing.md',
-  'docs/reference/simulation.md': 'docs/guides/faults-and-settings.md',
-}
+import { anchorsOf } from './markdown.ts'
 
 const read = (path) => readFileSync(path, 'utf8')
-
-for (const [old, current] of Object.entries(RELEASED)) {
-  test(`${old} forwards to ${current}`, () => {
-    assert.ok(linksOf(old).some(({ path }) => path === current))
-  })
-}
 
 test('the page that field reports name by its title describes the method', () => {
   const page = 'docs/evidence/comparing-implementations.md'

@@ -3,14 +3,15 @@ import { execFileSync } from 'node:child_process'
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { agentFiles } from '../../harness/measurements/building/build-agent.ts'
+import { agentFiles } from '../../harness/measurements/sides/build-agent.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 
 test('the build of the agent alone has the bytes of the agent in the full build', async () => {
   await using folder = await temporaryFolder()
-  for (const name of ['agent', 'packaging', 'package.json', 'package-lock.json', 'tsconfig.json'])
+  const manifests = ['package.json', 'package-lock.json', 'tsconfig.json']
+  for (const name of ['agent', 'packaging', 'harness/machine/own-build', ...manifests])
     cpSync(join(ROOT, name), join(folder.path, name), { recursive: true })
   // Bundles contain the paths of their inputs, so a symbolic link would change them.
   const copy = 'cp -al "$0" . 2>/dev/null || cp -af "$0" .'

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { parseCaptureRecord } from '../../analysis/index.ts'
+import { parseCaptureRecord } from '../../analysis/records/capture-record.ts'
 import { cli } from '../support/cli.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
@@ -23,7 +23,7 @@ async function trace(flags: readonly string[], scenario = '') {
 }
 
 describe('a capture with faults', { skip }, () => {
-  test('outlasts the scenario, whose own option wins, and keeps its member', async () => {
+  test('outlasts the scenario, which takes its own option, and keeps its member', async () => {
     const {
       code,
       outcome,
@@ -33,17 +33,17 @@ describe('a capture with faults', { skip }, () => {
       cost,
       scenario,
     } = await trace(
-      ['--nodes', '2', '--scenario', './mine.mjs', '--pid', '900'],
+      ['--nodes', '2', '--scenario', './mine.mjs', '--pause', '900'],
       `export default {
         summary: 'Kills all members late.',
-        options: { pid: { unit: 'count', summary: 'A wait.', default: 1 } },
-        async run({ wait, members, crash }, { pid }) {
-          await wait(pid)
+        options: { pause: { unit: 'count', summary: 'A wait.', default: 1 } },
+        async run({ wait, members, crash }, { pause }) {
+          await wait(pause)
           for (const member of members) await crash(member)
         },
       }`,
     )
-    assert.deepEqual([code, outcome, scenario?.options], [0, 'complete', { pid: 900 }])
+    assert.deepEqual([code, outcome, scenario?.options], [0, 'complete', { pause: 900 }])
     assert.deepEqual(
       faults.map(({ kind }) => kind),
       ['crash'],

@@ -6,14 +6,11 @@ import { after, before, describe, test } from 'node:test'
 import { setTimeout as wait } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import type { Browser } from 'playwright-core'
-import {
-  comparisonDocument,
-  type Document,
-  historyDocument,
-  renderPage,
-  runDocument,
-  syscallDocument,
-} from '../../analysis/index.ts'
+import { comparisonDocument } from '../../analysis/compare/report/comparison-document.ts'
+import type { Document } from '../../analysis/documents/document.ts'
+import { renderPage } from '../../analysis/documents/render/page.ts'
+import { historyDocument } from '../../analysis/history/history-document.ts'
+import { syscallDocument } from '../../analysis/syscalls/report/syscall-document.ts'
 import { readPageAssets } from '../../harness/pages/page-assets.ts'
 import { readRunData } from '../../harness/store/read-run.ts'
 import { resolveRun } from '../../harness/store/store.ts'
@@ -23,6 +20,7 @@ import { sampleView } from '../support/sample-comparison.ts'
 import { steppedHistory } from '../support/sample-history.ts'
 import { sampleRun } from '../support/sample-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+import { runDocument } from '../support/whole-run-document.ts'
 
 const WIDTHS_PX = [360, 560, 800, 1100, 1400]
 

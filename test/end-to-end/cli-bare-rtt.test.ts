@@ -1,7 +1,7 @@
 /** `swimbench bare-rtt` as a user runs it, and the baseline RTT that a run records. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import type { Distribution } from '../../analysis/index.ts'
+import type { Distribution } from '../../analysis/records/run-record.ts'
 import { FFI_MISSING } from '../support/bare-echo.ts'
 import { cli } from '../support/cli.ts'
 import { interruptAt } from '../support/interrupt-at.ts'

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import type { CaptureRecord, RunRecord } from '../../analysis/index.ts'
+import type { CaptureRecord } from '../../analysis/records/capture-record.ts'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { startAgent } from '../support/agent-child.ts'
 import { cli } from '../support/cli.ts'
 import { cliInProcess } from '../support/cli-in-process.ts'
@@ -27,10 +28,12 @@ describe('swimbench perf-stat', { skip: await perfMissing() }, () => {
     const [, id = ''] = /^(\S+-perf-stat-\w{4}) · pid \d+/m.exec(stdout) ?? []
     assert.ok(existsSync(join(base.path, 'results', id, 'capture.json')))
 
-    const listed = await cliInProcess(['runs', '--out', base.path])
+    const listed = await cliInProcess(['report', '--out', base.path])
     assert.match(listed.stdout, new RegExp(`^ {2}${run} `, 'm'))
     assert.match(listed.stdout, new RegExp(`^ {2}${id} .*${address}`, 'm'))
-    const records = JSON.parse((await cliInProcess(['runs', '--json', '--out', base.path])).stdout)
+    const records = JSON.parse(
+      (await cliInProcess(['report', '--json', '--out', base.path])).stdout,
+    )
     assert.deepEqual(
       records.map((one: RunRecord | CaptureRecord) => one.id),
       [run, id],

@@ -5,8 +5,8 @@ import { once } from 'node:events'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { parseRunRecord, type RunRecord } from '../../analysis/index.ts'
 import { findingOf } from '../../analysis/judgement/findings/assess-run.ts'
+import { parseRunRecord, type RunRecord } from '../../analysis/records/run-record.ts'
 import { cli } from '../support/cli.ts'
 import { interruptAt } from '../support/interrupt-at.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
@@ -42,7 +42,7 @@ describe('swimbench run', { concurrency: 2 }, () => {
     assert.match(stdout, /^ {2}p50 +[\d.]+ [µm]s +[\d.]+ [µm]s … [\d.]+ [µm]s +[\d.]+ [µm]s$/m)
     assert.match(stderr, /^measuring {2}\d/m)
 
-    const listed = await cli(['runs', '--out', folder.path, '--json'])
+    const listed = await cli(['report', '--out', folder.path, '--json'])
     const [record] = JSON.parse(listed.stdout) as RunRecord[]
     assert.equal(record?.seed, 7)
     // A stall of the machine lengthens the run, and may make the agents skip most of their probes.

@@ -4,10 +4,9 @@ import { randomUUID } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import type { CaptureRecord } from '../../analysis/index.ts'
+import type { CaptureRecord } from '../../analysis/records/capture-record.ts'
 import { CLINIC_TOOLS } from '../../harness/clinic/clinic-tools.ts'
 import { findClinic } from '../../harness/clinic/find-clinic.ts'
-import { assertReleasedKeys } from '../compatibility/releases.ts'
 import { type CliOptions, cli } from '../support/cli.ts'
 import { interruptAt } from '../support/interrupt-at.ts'
 import { processesWith } from '../support/processes-with.ts'
@@ -59,8 +58,6 @@ describe('swimbench clinic', { skip: clinicMissing() }, () => {
         interruptAt(/^profiling with clinic heapprofiler for 10m$/m),
       )
       assert.equal(code, isInterrupted ? 130 : 0, stderr)
-      // Only clinic doctor draws a conclusion.
-      assertReleasedKeys('clinic', record, tool === 'doctor' ? [] : ['.clinic.conclusion'])
       assert.ok(record.kind === 'clinic')
       assert.deepEqual(
         [record.outcome, record.clinic.view],

@@ -6,6 +6,7 @@ import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { PRESETS } from '../../agent/protocol/presets.ts'
 import { startSubjectCluster } from '../../harness/capture/target/subject-cluster.ts'
+import { completeRecipe } from '../../harness/cluster/recipe/choose-network.ts'
 import { startCluster } from '../../harness/cluster/start-cluster.ts'
 import { examineImplementation } from '../../harness/doctor/examine-program.ts'
 import { findProgram } from '../../harness/machine/command.ts'
@@ -63,6 +64,7 @@ describe('members that know only localhost', { concurrency: true, skip }, () => 
       await using started = await startCluster({
         program,
         protocol,
+        recipe: await completeRecipe({ program, nodes: 2 }),
         nodes: 2,
         seed: 1,
         signal: NEVER,

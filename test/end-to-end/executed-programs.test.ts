@@ -4,20 +4,17 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, test } from 'node:test'
-import { configFrom } from '../../agent/index.ts'
+import { configFrom } from '../../agent/protocol/presets.ts'
+import { findingsOfIgnored } from '../../analysis/metrics/commit-settings.ts'
 import { relatePrograms } from '../../analysis/metrics/program-relation.ts'
-import { UnmeasurableError } from '../../harness/measurements/building/build-checkout.ts'
+import { UnmeasurableError } from '../../harness/building/checkout/build-checkout.ts'
+import { resolveRevision } from '../../harness/building/checkout/revision.ts'
+import { onDisk, viewAround } from '../../harness/machine/views/view.ts'
 import {
   areIdentical,
   areInterchangeable,
-} from '../../harness/measurements/building/identical-builds.ts'
-import { findingsOfIgnored } from '../../harness/measurements/building/ignored-files.ts'
-import { resolveRevision } from '../../harness/measurements/building/revision.ts'
-import {
-  type Build,
-  buildSide,
-  refuseOverwritten,
-} from '../../harness/measurements/building/side.ts'
+} from '../../harness/measurements/sides/identical-builds.ts'
+import { type Build, buildSide, refuseOverwritten } from '../../harness/measurements/sides/side.ts'
 import { sampleCommand } from '../../harness/subjects/sample-command.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
@@ -38,6 +35,9 @@ const [FAST, SLOW] = [{ 'member.c': member('fast') }, { 'member.c': member('slow
 const PLAIN = { isRemote: true }
 const COMPILE = 'cc -o member member.c'
 
+/** A path that the build computes, as an installer does. */
+const unseen = (path: string): string => `$(echo ${path})`
+
 function adapter(command: readonly string[], build?: string, environment: Files = {}): Files {
   const fields = `...${JSON.stringify({ name: 'mine', build })}, environment: () => (${JSON.stringify(environment)})`
   return {
@@ -47,8 +47,10 @@ function adapter(command: readonly string[], build?: string, environment: Files 
 
 async function project() {
   const folder = await temporaryFolder()
-  const [root, bin] = [join(folder.path, 'project'), join(folder.path, 'bin')]
-  for (const path of [root, bin]) mkdirSync(path)
+  // No view covers another temporary folder, unless a build is seen to write there.
+  const other = await temporaryFolder()
+  const [root, bin] = [join(folder.path, 'project'), other.path]
+  mkdirSync(root)
   const sh = (command: string) => execFileSync('sh', ['-c', command], { cwd: root })
   sh('git init -q')
   const notes: string[] = []
@@ -78,14 +80,15 @@ async function project() {
       const isAnswered = await areIdentical({ base: builds[0], candidate: builds[1] })
       return { builds, isAnswered, ...relatePrograms(builds[0].executed, builds[1].executed) }
     },
-    [Symbol.asyncDispose]: () => folder[Symbol.asyncDispose](),
+    async [Symbol.asyncDispose]() {
+      for (const one of [folder, other]) await one[Symbol.asyncDispose]()
+    },
   }
 }
 
 function wordOf({ program }: Build): string {
-  return execFileSync(sampleCommand(program, configFrom('default')).file, {
-    encoding: 'utf8',
-  }).trim()
+  const { file, cwd } = sampleCommand(program, configFrom('default'))
+  return execFileSync(onDisk(file, viewAround(cwd)), { encoding: 'utf8' }).trim()
 }
 
 describe('two commits of a project', { concurrency: 2 }, () => {
@@ -106,7 +109,7 @@ describe('two commits of a project', { concurrency: 2 }, () => {
   for (const install of ['install member', 'ln -sf $PWD/member']) {
     test(`are refused, every time, if a wrapper runs the result of ${install}`, async () => {
       await using shop = await project()
-      const files = adapter(['sh', 'run.sh'], `${COMPILE} && ${install} ${shop.bin}/mine`)
+      const files = adapter(['sh', 'run.sh'], `${COMPILE} && ${install} ${unseen(shop.bin)}/mine`)
       shop.commit({ ...FAST, ...files, 'run.sh': `exec ${shop.bin}/mine "$@"` })
       shop.commit(SLOW)
       // In a view, such a link leads each side to its own program.
@@ -120,7 +123,10 @@ describe('two commits of a project', { concurrency: 2 }, () => {
   for (const failing of [1, 3]) {
     test(`are refused for one installed binary although start ${failing} fails, as under load`, async () => {
       await using shop = await project()
-      const files = adapter(['sh', 'run.sh'], `${COMPILE} && install member ${shop.bin}/mine`)
+      const files = adapter(
+        ['sh', 'run.sh'],
+        `${COMPILE} && install member ${unseen(shop.bin)}/mine`,
+      )
       const count = `echo >> ${shop.bin}/starts; test $(wc -l < ${shop.bin}/starts) != ${failing}`
       shop.commit({ ...FAST, ...files, 'run.sh': `${count} && exec ${shop.bin}/mine "$@"` })
       shop.commit(SLOW)
@@ -130,7 +136,7 @@ describe('two commits of a project', { concurrency: 2 }, () => {
 
   test('are refused if their builds install a shared library in one place', async () => {
     await using shop = await project()
-    const build = `cc -shared -fPIC -Dmain=run -o ${shop.bin}/libmine.so member.c && cc -o member main.c -L${shop.bin} -lmine -Wl,-rpath,${shop.bin}`
+    const build = `cc -shared -fPIC -Dmain=run -o ${unseen(shop.bin)}/libmine.so member.c && cc -o member main.c -L${shop.bin} -lmine -Wl,-rpath,${shop.bin}`
     const main = 'int run(int, char **); int main(int n, char **a) { return run(n, a); }'
     shop.commit({ ...FAST, 'main.c': main, ...adapter(['./member'], build) })
     shop.commit(SLOW)
@@ -139,7 +145,7 @@ describe('two commits of a project', { concurrency: 2 }, () => {
 
   test('are refused if their builds install a Python package in one place', async () => {
     await using shop = await project()
-    const files = adapter(['python3', 'member.py'], `cp -r src/mini ${shop.bin}`, {
+    const files = adapter(['python3', 'member.py'], `cp -r src/mini ${unseen(shop.bin)}`, {
       PYTHONPATH: shop.bin,
     })
     shop.commit({ ...files, 'member.py': PYTHON_MEMBER, 'src/mini/core.py': 'delay = 1' })
@@ -149,7 +155,7 @@ describe('two commits of a project', { concurrency: 2 }, () => {
 
   test('are refused if their builds install a Node module in one place', async () => {
     await using shop = await project()
-    const files = adapter([process.execPath, 'member.mjs'], `cp core.mjs ${shop.bin}`)
+    const files = adapter([process.execPath, 'member.mjs'], `cp core.mjs ${unseen(shop.bin)}`)
     const entry = `import '${shop.bin}/core.mjs'\nconsole.log('${READY}')\nprocess.stdin.resume()`
     shop.commit({ ...files, 'member.mjs': entry, 'core.mjs': 'export const delay = 1' })
     shop.commit({ 'core.mjs': 'export const delay = 6' })
@@ -161,7 +167,10 @@ describe('two commits of a project', { concurrency: 2 }, () => {
     const late = 'void late(void) { fopen("NOTICE.md", "r"), fopen("local.conf", "r"); }'
     const files = { 'member.c': `${member('fast')}\n${late}`, '.gitignore': '*.conf\nmember' }
     shop.commit({ ...files, 'NOTICE.md': 'a', ...adapter(['./member'], COMPILE) })
-    shop.commit({ 'NOTICE.md': 'b', 'local.conf': '', 'unused.conf': '' }, COMPILE)
+    shop.commit(
+      { 'NOTICE.md': 'b', 'unused.conf': '' },
+      `${COMPILE} && ln -s ${shop.bin} local.conf`,
+    )
     assert.partialDeepStrictEqual(await shop.relate(PLAIN), {
       isAnswered: false,
       programs: 'different',
@@ -169,6 +178,15 @@ describe('two commits of a project', { concurrency: 2 }, () => {
     const { ignored = [] } = await shop.build('working tree', PLAIN)
     assert.deepEqual(ignored, ['local.conf'])
     assert.equal(findingsOfIgnored(ignored)[0]?.code, 'ignored-input')
+  })
+
+  test('know the settings in an output folder that the code names, and that no side gets', async () => {
+    await using shop = await project()
+    const late = 'void late(void) { fopen("build/node.conf", "r"); }'
+    const files = { 'member.c': `${member('fast')}\n${late}`, '.gitignore': 'build\nmember' }
+    const settings = 'mkdir build && touch build/node.conf build/other.conf'
+    shop.commit({ ...files, ...adapter(['./member'], COMPILE) }, settings)
+    assert.deepEqual((await shop.build('working tree', {})).ignored, ['build/node.conf'])
   })
 
   test('are interchangeable if all of their output has the same code', async () => {
@@ -196,11 +214,11 @@ describe('two commits of a project', { concurrency: 2 }, () => {
     })
   })
 
-  test('are stale if plain checkouts compile the working tree', async () => {
+  test('are not built if plain checkouts would compile the working tree', async () => {
     await using shop = await project()
     shop.commit({ ...FAST, ...adapter(['./member'], `cc -o member ${shop.root}/member.c`) })
     shop.commit(SLOW)
-    assert.equal((await shop.relate(PLAIN)).programs, 'stale')
+    await assert.rejects(shop.relate(PLAIN), /could write to/)
   })
 
   test('are uncontrolled if a wrapper in a plain checkout runs the binary of the working tree', async () => {

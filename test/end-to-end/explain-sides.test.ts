@@ -4,22 +4,17 @@ import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { describe, test } from 'node:test'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { rttCauseOf } from '../../analysis/compare/changes/rtt-cause.ts'
 import { trialChanges } from '../../analysis/compare/changes/trial-changes.ts'
 import { withCause } from '../../analysis/compare/tail/tail-cause.ts'
 import {
   explainSides,
-  startTrials,
   storedExplanation,
 } from '../../harness/compare/traced-trials/explain-sides.ts'
 import { instructionsIn } from '../../harness/compare/traced-trials/instruments.ts'
 import { findProgram, runCommand } from '../../harness/machine/command.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
-import { UserError } from '../../harness/machine/errors.ts'
-import { descendantsOf, readText } from '../../harness/machine/process-info.ts'
-import { perf } from '../../harness/profiles/perf/perf.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
 import { strace } from '../../harness/syscalls/tracers/strace.ts'
 import { mockContext } from '../support/mock-executor.ts'
@@ -33,8 +28,6 @@ useMocks(untunedHeap)
 const SOURCE = fileURLToPath(new URL('../fixtures/explained/member.c', import.meta.url))
 const canTrace = findProgram('gcc') && (await strace.availability(thisMachine())).ok
 const skip = canTrace ? await networkMissing() : 'needs gcc and strace'
-/** Members catch up on missed probes, so only a stall at either end changes a count, and one of a second by a quarter. */
-const TRACING_MS = 4000
 
 async function build(folder: string, name: string, ...flags: string[]) {
   const path = join(folder, name)
@@ -60,8 +53,7 @@ describe('untimed trials', () => {
       set: { seed: 1 },
     }
     const { signal, observer } = mockContext()
-    const phases = { tracingMs: TRACING_MS, profilingMs: 2000 }
-    const explanation = await explainSides(sides, { signal, observer }, phases)
+    const explanation = await explainSides(sides, { signal, observer })
     assert.ok(explanation)
     const names = trialChanges(explanation).map(({ name }) => name)
     for (const name of ['getsockname', 'UDP', 'memory.growth'])
@@ -82,11 +74,7 @@ describe('untimed trials', () => {
     const runOptions = tinyRuns(folder.path)
     const sides = { folder: folder.path, builds, runOptions, set: { seed: 1 }, tail }
     const { signal, observer } = mockContext()
-    const explanation = await explainSides(
-      sides,
-      { signal, observer },
-      { tracingMs: TRACING_MS, profilingMs: 0 },
-    )
+    const explanation = await explainSides(sides, { signal, observer })
     assert.deepEqual(await storedExplanation(folder.path), explanation)
     const { probes, ...counted } = explanation
     assert.deepEqual(withCause(tail, counted).newCalls, ['clock_nanosleep'])
@@ -103,12 +91,11 @@ describe('untimed trials', () => {
       base: await build(folder.path, 'before'),
       candidate: await build(folder.path, 'after', '-DWAIT'),
     }
-    const slowdown = { delayS: 0.01, probesPerS: 80 }
+    const delayS = 0.01
     const runOptions = tinyRuns(folder.path)
-    const sides = { folder: folder.path, builds, runOptions, set: { seed: 1 }, slowdown }
+    const sides = { folder: folder.path, builds, runOptions, set: { seed: 1 }, delayS }
     const { signal, observer } = mockContext()
-    const phases = { tracingMs: 2000, profilingMs: 500 }
-    const explanation = await explainSides(sides, { signal, observer }, phases)
+    const explanation = await explainSides(sides, { signal, observer })
     assert.deepEqual(await storedExplanation(folder.path), explanation)
     for (const { syscalls } of explanation.candidate.flat()) {
       const [count, timeS] = [syscalls.counts, syscalls.timesS].map((of) => of.clock_nanosleep ?? 0)
@@ -116,7 +103,7 @@ describe('untimed trials', () => {
       assert.ok(timeS >= 0.01 * (count - 2), JSON.stringify(syscalls))
     }
     // perf sees system calls only with a privilege, and a busy machine can lose the context switches.
-    const { site } = rttCauseOf(explanation, slowdown.delayS) ?? {}
+    const { site } = rttCauseOf(explanation, delayS) ?? {}
     if (site?.call === undefined) return
     assert.deepEqual([site.member, site.waitsFor, site.call], ['peer', 'timer', 'clock_nanosleep'])
   })
@@ -130,8 +117,7 @@ describe('untimed trials', () => {
     const builds = { base, candidate }
     const sides = { folder: folder.path, builds, runOptions, set: { seed: 1 } }
     const { signal, observer } = mockContext()
-    const phases = { tracingMs: TRACING_MS, profilingMs: 500 }
-    const explanation = await explainSides(sides, { signal, observer }, phases)
+    const explanation = await explainSides(sides, { signal, observer })
     const [failed, ...others] = explanation.trials.filter(({ exits }) => exits.length > 0)
     assert.deepEqual([failed.side, failed.exits[0].code, others], ['candidate', 7, []])
     assert.deepEqual([explanation.base.length, explanation.candidate.length], [2, 2])
@@ -139,58 +125,6 @@ describe('untimed trials', () => {
     assert.ok(names.includes('getsockname'), JSON.stringify([names, explanation.warnings]))
     const output = join(runOptions.tracesDir, basename(folder.path), failed.name, 'events.jsonl')
     assert.match(await readFile(output, 'utf8'), /panic: planted/)
-  })
-
-  for (const isAsked of [true, false]) {
-    test(`that wait attach no tool, and are ${isAsked ? 'read when asked' : 'dropped without a trace'}`, {
-      skip,
-    }, async () => {
-      await using folder = await temporaryFolder()
-      const builds = {
-        base: await build(folder.path, 'waiting-a'),
-        candidate: await build(folder.path, 'waiting-b', '-DSYSCALL'),
-      }
-      const sides = {
-        folder: folder.path,
-        builds,
-        runOptions: tinyRuns(folder.path),
-        set: { seed: 1 },
-      }
-      const { signal, observer } = mockContext()
-      const running = (name: RegExp): number =>
-        descendantsOf(process.pid).filter(({ pid }) => name.test(readText(`/proc/${pid}/comm`)))
-          .length
-      {
-        const phases = { tracingMs: TRACING_MS, profilingMs: 500 }
-        await using trials = startTrials(sides, { signal, observer }, phases)
-        await trials.started
-        await sleep(4000)
-        assert.deepEqual([running(/^waiting-/), running(/^(?:strace|perf)/)], [16, 0])
-        if (isAsked) await trials.explain({})
-      }
-      const stored = await storedExplanation(folder.path)
-      const isFound = stored && trialChanges(stored).some(({ name }) => name === 'getsockname')
-      assert.deepEqual([running(/^waiting-/), isFound], [0, isAsked || undefined])
-    })
-  }
-
-  test('do not hold up the timing if one fails before its members start', { skip }, async (t) => {
-    await using folder = await temporaryFolder()
-    const side = await build(folder.path, 'member')
-    const sides = {
-      folder: folder.path,
-      builds: { base: side, candidate: side },
-      runOptions: tinyRuns(folder.path),
-      set: { seed: 1 },
-    }
-    const { mock } = t.mock.method(perf, 'launch')
-    mock.mockImplementationOnce(() => {
-      throw new UserError('the disk is full')
-    })
-    const { signal, observer } = mockContext()
-    await using trials = startTrials(sides, { signal, observer })
-    await trials.started
-    assert.equal(mock.callCount(), 4)
   })
 
   test('that were damaged on disk become a warning', async () => {

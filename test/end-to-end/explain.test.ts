@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { test } from 'node:test'
-import { configFrom, PRESETS } from '../../agent/index.ts'
+import { configFrom, PRESETS } from '../../agent/protocol/presets.ts'
 import { diagnoseInputs } from '../../harness/explain/explain-inputs.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
 import { takePorts } from '../../harness/machine/ports.ts'
@@ -11,7 +11,6 @@ import { recordRun } from '../../harness/run/run.ts'
 import { registerScenario } from '../../harness/run/scenarios/find-scenario.ts'
 import type { Stage } from '../../harness/run/scenarios/scenario.ts'
 import { memberlist } from '../../harness/subjects/memberlist/memberlist.ts'
-import { assertReleasedKeys } from '../compatibility/releases.ts'
 import { cli } from '../support/cli.ts'
 import { implementationMissing } from '../support/implementation-missing.ts'
 import { interruptAt } from '../support/interrupt-at.ts'
@@ -131,7 +130,7 @@ test('swimbench watch reports the suspected member of a running cluster', { skip
   assert.equal(outcome, 'complete')
   assert.equal(watched.code, 0, watched.stderr)
   assert.match(watched.stderr, /is suspect/)
-  assertReleasedKeys('watch', JSON.parse(asJson.stdout))
+  assert.equal(JSON.parse(asJson.stdout).status, 'problems')
   const told = (await metrics) ?? ''
   assert.match(told, /^swim_accusations_total\{.*swim_member_state="suspect".*\} [1-9]/m)
   assert.match(told, /^swim_probe_duration_count\{.*swim_probe_outcome="acked".*\} [1-9]/m)

@@ -5,10 +5,18 @@ import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
 import type { Page } from 'playwright-core'
+import { bisectionDocument } from '../../analysis/bisect/bisection-document.ts'
 import { INTERRUPTED } from '../../analysis/check/judge.ts'
 import { checkDocument } from '../../analysis/check/report/check-document.ts'
+import { comparisonDocument } from '../../analysis/compare/report/comparison-document.ts'
+import { renderPage } from '../../analysis/documents/render/page.ts'
 import { fieldDocument } from '../../analysis/field/field-document.ts'
-import * as analysis from '../../analysis/index.ts'
+import { historyDocument } from '../../analysis/history/history-document.ts'
+import { profileDiffDocument } from '../../analysis/profiles/report/profile-diff-document.ts'
+import { captureDocument } from '../../analysis/report/capture-document.ts'
+import { diffProfiles } from '../../analysis/stacks/diff-profiles.ts'
+import { decidedSurvey } from '../../analysis/sweep/report/sweep-document.ts'
+import { syscallDocument } from '../../analysis/syscalls/report/syscall-document.ts'
 import { readPageAssets } from '../../harness/pages/page-assets.ts'
 import { profileFrom } from '../support/arbitrary-profile.ts'
 import { LIMITS } from '../support/case-script.ts'
@@ -23,6 +31,7 @@ import { sampleProfile } from '../support/sample-profile.ts'
 import { sampleRun } from '../support/sample-run.ts'
 import { samplePoint } from '../support/sample-survey.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+import { runDocument } from '../support/whole-run-document.ts'
 
 const DESKTOP = { width: 1280, height: 800 }
 const PHONE = { width: 390, height: 740 }
@@ -31,7 +40,7 @@ const STEADY = sampleRun({ agents: 4, durationS: 30 })
 const CRASH = sampleRun({ agents: 4, durationS: 30, crashes: 2, falseSuspicions: 1 })
 const STACKS = { 't;run;encode': 300, 't;run;decode': 200, [`t;run;${'a'.repeat(60)}!`]: 500 }
 const PROFILE = profileFrom(STACKS)
-const { diff } = analysis.diffProfiles(PROFILE, profileFrom({ ...STACKS, 't;new': 400 }), {
+const { diff } = diffProfiles(PROFILE, profileFrom({ ...STACKS, 't;new': 400 }), {
   title: 'a → b',
 })
 const points = ['2s', '4s'].map((suspicion) =>
@@ -55,17 +64,17 @@ const CHECK = {
 
 const DOCUMENTS = {
   check: () => checkDocument(CHECK),
-  run: () => analysis.runDocument(STEADY.record, STEADY),
-  'run with crashes': () => analysis.runDocument(CRASH.record, CRASH),
-  'flame graph': () => analysis.captureDocument(sampleProfile(), [PROFILE]),
-  'flame diff': () => analysis.profileDiffDocument(diff),
-  'system call trace': () => analysis.syscallDocument(sampleCapture()),
-  comparison: () => analysis.comparisonDocument(sampleView({ change: 0.12 })),
+  run: () => runDocument(STEADY.record, STEADY),
+  'run with crashes': () => runDocument(CRASH.record, CRASH),
+  'flame graph': () => captureDocument(sampleProfile(), [PROFILE]),
+  'flame diff': () => profileDiffDocument(diff),
+  'system call trace': () => syscallDocument(sampleCapture()),
+  comparison: () => comparisonDocument(sampleView({ change: 0.12 })),
   'comparison with profiles': () =>
-    analysis.comparisonDocument({ ...sampleView({ change: 0.12 }), profiles: diff }),
-  bisection: () => analysis.bisectionDocument(sampleBisection(), diff),
-  history: () => analysis.historyDocument(steppedHistory()),
-  sweep: () => analysis.surveyDocument({ command: 'run', id: 'sweep', points }),
+    comparisonDocument({ ...sampleView({ change: 0.12 }), profiles: diff }),
+  bisection: () => bisectionDocument(sampleBisection(), diff),
+  history: () => historyDocument(steppedHistory()),
+  sweep: () => decidedSurvey({ command: 'run', id: 'sweep', points }).document,
   'field comparison': () =>
     fieldDocument(sampleField({ a: detections(1, 2), b: detections(3, 4) })),
 }
@@ -91,7 +100,7 @@ describe('in a browser', { skip: CHROMIUM_MISSING }, () => {
   async function open(kind: keyof typeof DOCUMENTS, changedAssets = {}): Promise<void> {
     const file = join(folder, `${kind}.html`)
     const assets = { ...readPageAssets(), ...changedAssets }
-    await writeFile(file, analysis.renderPage(DOCUMENTS[kind](), assets))
+    await writeFile(file, renderPage(DOCUMENTS[kind](), assets))
     await page.setViewportSize(DESKTOP)
     await page.goto(pathToFileURL(file).href)
   }

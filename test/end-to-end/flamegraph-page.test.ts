@@ -8,16 +8,14 @@ import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
-import {
-  diffProfiles,
-  LAYERS,
-  mergeProfiles,
-  type Profile,
-  parseCpuProfile,
-  profileDiffDocument,
-  renderPage,
-} from '../../analysis/index.ts'
+import { renderPage } from '../../analysis/documents/render/page.ts'
+import { parseCpuProfile } from '../../analysis/profiles/readers/cpu-profile.ts'
+import { profileDiffDocument } from '../../analysis/profiles/report/profile-diff-document.ts'
+import { diffProfiles } from '../../analysis/stacks/diff-profiles.ts'
 import { sheetOf } from '../../analysis/stacks/graph/graph-sheet.ts'
+import { LAYERS } from '../../analysis/stacks/layers.ts'
+import { mergeProfiles } from '../../analysis/stacks/merge-profiles.ts'
+import type { Profile } from '../../analysis/stacks/profile.ts'
 import { readPageAssets } from '../../harness/pages/page-assets.ts'
 import { startAgent } from '../support/agent-child.ts'
 import { profileFrom, profileOf } from '../support/arbitrary-profile.ts'

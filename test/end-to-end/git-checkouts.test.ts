@@ -1,11 +1,11 @@
 /** Checkouts of repositories with submodules, Git LFS or missing objects are complete, or give git's reason. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { checkOut } from '../../harness/building/checkout/check-out.ts'
+import { resolveRevision } from '../../harness/building/checkout/revision.ts'
+import { checkoutVersion } from '../../harness/building/libraries/checkout.ts'
 import { findProgram } from '../../harness/machine/command.ts'
 import { readCommit } from '../../harness/machine/commit.ts'
-import { checkOut } from '../../harness/measurements/building/check-out.ts'
-import { resolveRevision } from '../../harness/measurements/building/revision.ts'
-import { checkoutVersion } from '../../harness/subjects/building/checkout.ts'
 import { gitSandbox } from '../support/git-sandbox.ts'
 
 /** Checks `ref` of the repository `user` out into `tree`, and asserts that this changes no byte of the repository. */
@@ -36,6 +36,13 @@ describe('a submodule whose URL is unreachable', () => {
     const [{ path, reason }] = await checkedOut(box, 'HEAD')
     assert.equal(path, 'lib')
     assert.ok(reason.includes(box.at('lib')), reason)
+  })
+
+  test('ends the checkout if the user has it, but lacks that revision', async () => {
+    await using box = await gitSandbox()
+    box.sh(`${WITH_SUBMODULE}; mv ../lib ../gone
+      git update-index --cacheinfo 160000,${'1'.repeat(40)},lib; git commit -qm b`)
+    await assert.rejects(checkedOut(box, 'HEAD'), /lib could not be fetched/)
   })
 })
 

@@ -21,9 +21,11 @@ const STARTERS = {
 
 const COMMANDS = ['compare v1', 'check . --against v1 --case crash', 'bisect v1 HEAD']
 
+/** A view keeps to itself what is written elsewhere. */
+const BUILDS = 'cache/swimbench/seen'
 /** For a side, this reports what it sees, changes all that git lets it change, and fails. */
 const BUILD = `case $(git rev-parse --absolute-git-dir) in "$TOP"/user/*) exit 0;; esac
-echo "$(cat version) $(git describe --tags)" $(printenv $(git rev-parse --local-env-vars)) >> "$TOP/builds"
+echo "$(cat version) $(git describe --tags)" $(printenv $(git rev-parse --local-env-vars)) >> "$TOP/${BUILDS}"
 git config build.ran true; git tag -d v1; git branch built; git rm -q version; git stash -q; git gc -q --prune=now
 exit 1`
 const ADAPTER = `export default { name: 'mine', build: 'sh "$TOP/build"', command: () => ['true'] }`
@@ -38,7 +40,8 @@ async function runFromGit(layout, starter, command) {
   writeFileSync(box.at('gate'), gate.join('\n'), { mode: 0o755 })
   writeFileSync(box.at('build'), BUILD)
   writeFileSync(box.at('adapter'), ADAPTER)
-  box.sh('repo lib; cp ../adapter swimbench.adapter.ts; version 1; git tag v1; touch ../builds')
+  box.sh('repo lib; cp ../adapter swimbench.adapter.ts; version 1; git tag v1')
+  box.sh(`install -D /dev/null ${BUILDS}`)
   box.sh(`${layout}; version 2; ${starter}`)
   return box
 }
@@ -56,7 +59,7 @@ for (const [row, [place, layout]] of Object.entries(LAYOUTS).entries()) {
       const command = COMMANDS[(row + column) % COMMANDS.length]
       test(`${command} changes no byte when ${name} starts it`, async () => {
         await using box = await runFromGit(layout, starter, command)
-        const builds = box.read('builds').split('\n')
+        const builds = box.read(BUILDS).split('\n')
         assert.ok(builds.includes('1 v1'), box.read('log'))
         assertUnharmed(box)
       })
@@ -76,6 +79,6 @@ test('a working tree that only the environment connects with its repository is f
   const starter = `mv .git ../store; printf edited > version
     git --git-dir=../store --work-tree=. -c "alias.gate=!$TOP/gate" gate`
   await using box = await runFromGit(LAYOUTS['a clone'], starter, "compare 'working tree' v1")
-  assert.match(box.read('builds'), /^edited v1-2-g\w+$/m, box.read('log'))
+  assert.match(box.read(BUILDS), /^edited v1-2-g\w+$/m, box.read('log'))
   assert.equal(box.read('after'), box.read('before'))
 })

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { after, describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { configFrom, PRESETS } from '../../agent/index.ts'
+import { configFrom, PRESETS } from '../../agent/protocol/presets.ts'
 import { Hosts } from '../../harness/cluster/hosts/hosts.ts'
 import { recordRun } from '../../harness/run/run.ts'
 import type { RunObserver } from '../../harness/run/run-options.ts'

@@ -4,12 +4,12 @@ import assert from 'node:assert/strict'
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { after, describe, type TestContext, test } from 'node:test'
+import { beginCommand } from '../../harness/building/checkout/command-scope.ts'
+import { projectBuild } from '../../harness/building/project/project-build.ts'
 import { settledRecipe } from '../../harness/cluster/recipe/recipe.ts'
 import { run } from '../../harness/library/api.ts'
 import { findProgram } from '../../harness/machine/command.ts'
 import { isCacheEntry } from '../../harness/machine/files/ownership.ts'
-import { beginCommand } from '../../harness/measurements/building/command-scope.ts'
-import { projectBuild } from '../../harness/subjects/building/project-build.ts'
 import { EVENT_WAIT_MS } from '../../harness/subjects/observed-command.ts'
 import { tuneWorker } from '../runner/worker-tuning.ts'
 import { cli } from '../support/cli.ts'
@@ -128,7 +128,7 @@ test('the sides share a lock file that they lack, unless they require a package 
 describe('the two builds of a comparison', () => {
   async function edited(t: TestContext, script: string) {
     const shop = await workshop(t, 'exec sh make.sh')
-    process.env['PLACE'] = join(shop.path, 'place')
+    process.env['PLACE'] = join(shop.shared, 'place')
     commit(shop.root, { 'make.sh': script, word: 'old' })
     write(shop.root, { word: 'new' })
     return shop
@@ -136,7 +136,7 @@ describe('the two builds of a comparison', () => {
 
   test('run in turn, once in each command', async (t) => {
     const script = 'mkdir $PLACE.lock && cat word $PLACE >out && rmdir $PLACE.lock'
-    const { path, root, pair, side, notes } = await edited(t, script)
+    const { shared: path, root, pair, side, notes } = await edited(t, script)
     write(path, { place: '1' })
     const [first] = await pair()
     assert.equal((await side('HEAD')).source?.tree, first)
@@ -160,7 +160,7 @@ describe('the two builds of a comparison', () => {
   }
 
   test('end at an interruption', async (t) => {
-    const { path, pair } = await edited(t, 'echo $$ >$PLACE; exec sleep 600')
+    const { shared: path, pair } = await edited(t, 'echo $$ >$PLACE; exec sleep 600')
     const stop = new AbortController()
     const pid = (): number => Number(sh(path, 'cat place 2>/dev/null || true'))
     using _watch = setInterval(() => pid() > 0 && stop.abort(), 50)
@@ -334,7 +334,7 @@ test('another process restores the working tree although its output was saved th
   const { path, root } = await workshop(t)
   commit(root, { 'member.js': 'old' })
   write(root, { 'member.js': 'new', 'peers.txt': '1', 'tee.log': '' })
-  const module = import.meta.resolve('../../harness/measurements/building/revision.ts')
+  const module = import.meta.resolve('../../harness/building/checkout/revision.ts')
   write(path, {
     'take.mjs': `console.log(JSON.stringify(await (await import('${module}')).workingTree('.')))`,
     'restore.mjs': `await (await import('${module}')).restoreSnapshot(process.cwd(), JSON.parse(process.argv[2]))`,

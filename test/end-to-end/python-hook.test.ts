@@ -1,16 +1,18 @@
 /** The profiler inside Python, against the program's own CPU clock. */
 import assert from 'node:assert/strict'
-import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { launchedFor, variablesFor } from '../../harness/cluster/processes/tool-launch.ts'
-import { pythonLaunch } from '../../harness/profiles/python/in-process.ts'
-import { runProgram, weightOf } from '../support/python-hook.ts'
+import { pythonLaunch } from '../../harness/profiles/python/hook-launch.ts'
+import { programOf, runProgram, weightOf } from '../support/python-hook.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 test('the work of threads and tasks is named, and a sleep is no work', async () => {
-  const { ownS, work, waits } = await runProgram('python3', 40, true)
+  const { ownS, work, waits, isHookedAround } = await runProgram('python3', 40, true)
+  assert.deepEqual(isHookedAround, ['ready False', 'done False'])
+  assert.ok(weightOf(work, /early_thread;early_work\b/) > 0)
   // These two make few calls, so their own clock includes nothing of the hook.
   for (const name of ['one_call', 'loop']) {
     const ratio = weightOf(work, new RegExp(`;timed;${name}\\b`)) / ownS[name]
@@ -23,11 +25,16 @@ test('the work of threads and tasks is named, and a sleep is no work', async () 
   assert.equal(weightOf(work, /start_loop;.*in_task/), 0)
 })
 
+/** Prints what a program, its child and its fork can see of the hook, and then the number of their threads. */
 const REPORT = `
-import os, subprocess, sys
+import os, signal, subprocess, sys, threading
 def state():
     own = getattr(sys.modules.get("sitecustomize"), "NAME", None)
-    print(sys.getprofile() is not None, own, os.environ.get("PYTHONPATH"), flush=True)
+    seen = [sys.getprofile(), own, os.environ.get("PYTHONPATH"), sys.path, threading.active_count(), os.listdir("/proc/self/fd")]
+    # The hook's thread would take this signal if it did not block it, and the process would end.
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
+    os.kill(os.getpid(), signal.SIGUSR1)
+    print(seen, signal.sigwait([signal.SIGUSR1]), "threads:", len(os.listdir("/proc/self/task")), flush=True)
 state()
 if len(sys.argv) == 1:
     subprocess.run([sys.executable, __file__, "child"])
@@ -37,40 +44,31 @@ if len(sys.argv) == 1:
     os.wait()
 `
 
-test("children and the program's own sitecustomize are as without the hook", async () => {
+test('a program and its children see nothing of the dormant hook but its thread', async () => {
   await using folder = await temporaryFolder()
-  const [hook, own, script] = ['hook', 'own', 'report.py'].map((name) => join(folder.path, name))
+  const [hook, own] = ['hook', 'own'].map((name) => join(folder.path, name))
   for (const path of [hook, own]) mkdirSync(path)
   writeFileSync(join(own, 'sitecustomize.py'), 'NAME = "theirs"\n')
-  writeFileSync(script, REPORT)
-  const launch = await pythonLaunch(hook)
-  const linesOf = (file, ...args) => {
-    const command = launchedFor({ start: () => ({ file, args }) }, launch).start({})
+  writeFileSync(join(folder.path, 'report.py'), REPORT)
+  const python = execFileSync('python3', [
+    '-c',
+    'import sys; print(sys.executable, end="")',
+  ]).toString()
+  const report = `${python} ${folder.path}/report.py 2>&1`
+  writeFileSync(join(folder.path, 'start.sh'), `PYTHONPATH=\${PYTHONPATH:-${own}} ${report}`)
+  const outputOf = (program, launch) => {
+    const { file, args } = launchedFor(program, launch).start({})
     const env = { ...process.env, ...variablesFor(launch) }
-    return execFileSync(command.file, command.args, { env, encoding: 'utf8' }).trim().split('\n')
+    return execFileSync(file, args, { env, cwd: folder.path, encoding: 'utf8' })
   }
-  const expected = (rest) => [`True ${rest}`, `False ${rest}`, `False ${rest}`]
-  assert.deepEqual(
-    linesOf('env', `PYTHONPATH=${own}`, 'python3', script),
-    expected(`theirs ${own}`),
-  )
-  assert.deepEqual(linesOf('python3', script), expected(`None ${process.env.PYTHONPATH ?? 'None'}`))
-  assert.equal(readdirSync(hook).filter((name) => name.endsWith('.samples')).length, 2)
-})
-
-test('a process ends before it changes a file outside the view, but may use temporary ones', async () => {
-  await using folder = await temporaryFolder()
-  const [hook, view, log] = ['hook', 'view', 'old.log'].map((name) => join(folder.path, name))
-  for (const path of [hook, view]) mkdirSync(path)
-  writeFileSync(log, 'timed')
-  writeFileSync(join(hook, 'view'), view)
-  const env = { ...process.env, ...variablesFor(await pythonLaunch(hook)), TMPDIR: folder.path }
-  const harmless =
-    'import tempfile; tempfile.NamedTemporaryFile(); open("own", "w"); print(1, flush=True)'
-  for (const change of ['open("../old.log", "w")', 'import os; os.replace("own", "../old.log")']) {
-    const script = `${harmless}; ${change}; print(2)`
-    const { stdout } = spawnSync('python3', ['-c', script], { cwd: view, env, encoding: 'utf8' })
-    const read = (path) => readFileSync(path, 'utf8')
-    assert.deepEqual([stdout, read(log), read(join(hook, 'refused'))], ['1\n', 'timed', log])
+  for (const [threads, ...words] of [
+    [2, 'sh', '-c', report],
+    [2, 'env', `PYTHONPATH=${own}`, 'sh', '-c', report],
+    [2, 'sh', '-c', `PYTHONPATH=$PYTHONPATH:${own} ${report}`],
+    [1, 'sh', join(folder.path, 'start.sh')],
+  ]) {
+    const program = programOf(...words)
+    const expected = outputOf(program, {}).replace('threads: 1', `threads: ${threads}`)
+    assert.equal(outputOf(program, await pythonLaunch(hook, program)), expected)
   }
 })

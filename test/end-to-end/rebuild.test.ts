@@ -5,7 +5,7 @@ import { appendFileSync, cpSync, readFileSync, symlinkSync, writeFileSync } from
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { promisify } from 'node:util'
-import { configFrom } from '../../agent/index.ts'
+import { configFrom } from '../../agent/protocol/presets.ts'
 import { rebuiltFolders } from '../../harness/machine/own-build/sources.ts'
 import { CHEAP_CLI } from '../support/cli.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
@@ -53,15 +53,21 @@ test('two commands at once both measure a new commit, and the old branch needs n
   appendFileSync(at('agent/process/line-writer.ts'), `if (process.argv.includes('--bind')) ${mark}`)
   git('commit', '-qam', 'edit')
   const results = await Promise.all([swimbench(RUN), swimbench(SIMULATE)])
-  for (const { commit, config } of results)
-    assert.deepEqual([commit.sha, config.protocol.relayCount], [git('rev-parse', 'HEAD'), 7])
+  for (const { commit, implementation } of results)
+    assert.deepEqual(
+      [commit.sha, implementation.settings.relayCount],
+      [git('rev-parse', 'HEAD'), 7],
+    )
   assert.equal(readFileSync(at('started'), 'utf8'), 'xx')
   assert.ok(results.some(({ rebuilds }) => rebuilds === 1))
   assert.equal(rebuiltFolders(folder.path).length, 1)
 
   git('switch', '-q', 'main')
-  const { config, rebuilds } = await swimbench(SIMULATE)
-  assert.deepEqual([config.protocol.relayCount, rebuilds], [configFrom('default').relayCount, 0])
+  const { implementation, rebuilds } = await swimbench(SIMULATE)
+  assert.deepEqual(
+    [implementation.settings.relayCount, rebuilds],
+    [configFrom('default').relayCount, 0],
+  )
 })
 
 test('the library measures an edit that was made after it was imported', async () => {
@@ -69,9 +75,9 @@ test('the library measures an edit that was made after it was imported', async (
     import { writeFileSync } from 'node:fs'
     import { simulate, UserError } from 'swimbench'
     writeFileSync('${PRESETS}', ${JSON.stringify(withRelays(5))})
-    const { config, commit } = await simulate({ nodes: 3, duration: '5s', runs: 1 })
+    const { implementation, commit } = await simulate({ nodes: 3, duration: '5s', runs: 1 })
     const error = await simulate({ nodes: -1 }).catch((error) => error)
-    console.log(JSON.stringify([config.protocol.relayCount, commit.dirty, error instanceof UserError]))`
+    console.log(JSON.stringify([implementation.settings.relayCount, commit.dirty, error instanceof UserError]))`
   writeFileSync(at('program.mjs'), program)
   const { stdout, stderr } = await node('program.mjs')
   assert.deepEqual([JSON.parse(stdout), stderr], [[5, true, true], ''])

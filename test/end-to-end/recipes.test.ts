@@ -4,13 +4,13 @@ import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
-import { networkOfSides } from '../../harness/cluster/recipe/choose-network.ts'
+import { completeRecipe, networkOfSides } from '../../harness/cluster/recipe/choose-network.ts'
 import { settledRecipe } from '../../harness/cluster/recipe/recipe.ts'
-import { startSteadyCluster } from '../../harness/compare/traced-trials/steady-cluster.ts'
+import { startCluster } from '../../harness/cluster/start-cluster.ts'
 import { run } from '../../harness/library/api.ts'
 import { findProgram } from '../../harness/machine/command.ts'
 import { NEVER } from '../../harness/machine/wait.ts'
-import { proveWithBase } from '../../harness/measurements/building/base-recipe.ts'
+import { proveWithBase } from '../../harness/measurements/sides/base-recipe.ts'
 import { EVENT_WAIT_MS } from '../../harness/subjects/observed-command.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
 import { joinCommands } from '../../harness/subjects/typed-commands.ts'
@@ -89,15 +89,6 @@ describe('typed commands', { skip, concurrency: true }, () => {
     })
   }
 
-  test('keep a host each in a folder whose runs had that', async () => {
-    await using out = await temporaryFolder()
-    const start = script('stored', `port=$1; shift; exec ${MEMBER} $(hostname):$port "$@"`)
-    const options = { nodes: 2, duration: '500ms', out: out.path }
-    await measured(`${start} {port} {seeds}`, { ...options, network: 'virtual' })
-    assert.equal((await measured(`${start} {port} {seeds}`, options)).world, 'virtual-network')
-    assert.equal((await measured(`env A=b ${start} {port} {seeds}`, options)).world, 'local')
-  })
-
   test('that fail in every way are listed with their output, and with the way to give a founder', async () => {
     await using out = await temporaryFolder()
     const start = script('joiner', 'echo "no answer from $2"; exit 3')
@@ -137,11 +128,15 @@ describe('the base of a comparison', { skip }, () => {
       builds.push({ subject, program: subject.program })
     }
     const runOptions = { scenario: 'steady', nodes: 2, resultsDir: built.path }
-    await proveWithBase(builds, { signal: NEVER, observer: { note() {} }, runOptions })
+    await proveWithBase(
+      builds,
+      { signal: NEVER, observer: { note() {} }, runOptions },
+      { needsEvents: false },
+    )
     return builds
   }
 
-  test('finds the place and the seed for both sides, and an untimed trial accepts them', async () => {
+  test('finds the place and the seed for both sides, and a cluster forms with them', async () => {
     const start = script('picky', `test "$2" != "127.0.0.1:$1" && exec ${LOCAL} 127.0.0.1 "$@"`)
     const [base, candidate] = await sidesOf(...Array(2).fill(`${start} {port} {seed}`))
     for (const { program } of [base, candidate]) {
@@ -149,8 +144,12 @@ describe('the base of a comparison', { skip }, () => {
       assert.deepEqual([place, firstSeed], ['one-host', 'none'])
     }
     const spec = { ...candidate.subject, nodes: 2, seed: 1, signal: NEVER }
-    await using cluster = await startSteadyCluster(spec)
-    assert.deepEqual([cluster.problem, cluster.members.length], [undefined, 2])
+    await using started = await startCluster({
+      ...spec,
+      recipe: await completeRecipe(spec),
+      eventWaitMs: 250,
+    })
+    assert.deepEqual([started.formation.problem, started.cluster.running.length], [undefined, 2])
   })
 
   test('takes another command to its own host', async () => {

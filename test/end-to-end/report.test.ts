@@ -9,19 +9,15 @@ import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
-import {
-  DARK,
-  LIGHT,
-  renderPage,
-  runDocument,
-  visualizationDocument,
-  visualize,
-} from '../../analysis/index.ts'
+import { DARK, LIGHT } from '../../analysis/charts/palette.ts'
+import { renderPage } from '../../analysis/documents/render/page.ts'
+import { visualizationDocument, visualize } from '../../analysis/report/visualization.ts'
 import { readPageAssets } from '../../harness/pages/page-assets.ts'
 import { CHROMIUM_MISSING, launchChromium, layoutSettled } from '../support/chromium.ts'
 import { HOSTILE, hostileRecord } from '../support/hostile-record.ts'
 import { type SampleRun, sampleRun } from '../support/sample-run.ts'
 import { told } from '../support/told-record.ts'
+import { runDocument } from '../support/whole-run-document.ts'
 
 const skip = CHROMIUM_MISSING
 const PHONE = { viewport: { width: 360, height: 740 }, hasTouch: true }

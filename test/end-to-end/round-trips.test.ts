@@ -88,7 +88,7 @@ describe('the round trips of another program', { skip }, () => {
     assert.ok(times.length <= 40 * (Math.max(...times) - Math.min(...times)) + 8)
   })
 
-  test('are traced in a second cluster for Python, which leaves no file in the folder', async () => {
+  test('are traced in Python members, which start only once', async () => {
     await using folder = await temporaryFolder()
     const variables = `LATE_EVERY=1 DELAY_US=2000 PING_MS=100 sh -c 'echo >>starts; exec "$@"' sh`
     const record = await recordOf('run', 'work', folder.path, variables, '5s', 'python')

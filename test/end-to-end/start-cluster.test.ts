@@ -9,7 +9,6 @@ import { fileURLToPath } from 'node:url'
 import { captureDocument } from '../../analysis/report/capture-document.ts'
 import { recordCapture } from '../../harness/capture/record-capture.ts'
 import { openTargetOrCluster } from '../../harness/capture/target/target-or-cluster.ts'
-import { startSteadyCluster } from '../../harness/compare/traced-trials/steady-cluster.ts'
 import { examineImplementation } from '../../harness/doctor/examine-program.ts'
 import { messageOf } from '../../harness/machine/errors.ts'
 import { listRuns } from '../../harness/store/store.ts'
@@ -72,13 +71,6 @@ const COMMANDS: Record<string, (adapter: string, folder: string) => Promise<Outc
     const options = { request: { subject }, join: [], nodes: 3, probeIntervalMs: undefined, signal }
     await using target = await openTargetOrCluster(options)
     return { problems: target.warnings().map(({ message }) => message), pids: [target.pid] }
-  },
-  async explanation(adapter) {
-    const { program, protocol } = await openSubject(adapter)
-    const spec = { program, protocol, nodes: 3, seed: 1, isVirtual: true, signal }
-    await using trial = await startSteadyCluster(spec)
-    const problems = trial.problem === undefined ? [] : [trial.problem.message]
-    return { problems, pids: trial.members.map(({ pid }) => pid) }
   },
   async doctor(adapter) {
     const findings = await examineImplementation(adapter, signal)

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { test } from 'node:test'
@@ -82,7 +82,7 @@ test('the advised sudo command gives an RTT, runs nothing of the user as root, a
   assert.equal(user.swimbench('report', 'latest').status, 0)
 })
 
-test('a build and a member that need root get it, and their files are handed over even after a kill', {
+test('a build and a member get root on request, and their files are handed over even after a kill', {
   skip,
 }, async (t) => {
   await using home = await temporaryFolder()
@@ -90,16 +90,20 @@ test('a build and a member that need root get it, and their files are handed ove
   const rootsOwn = join(user.project, 'roots-own')
   writeFileSync(rootsOwn, '')
   const swimbench = `${home.path}/bin/node ${ENTRY.replace(ROOT, `${home.path}/checkout`)}`
-  const child = user.pasteSudo(`sudo env "HOME=$HOME" ${swimbench} ${RUN.join(' ')} -d 20m`)
+  const child = user.pasteSudo(
+    `sudo env "HOME=$HOME" SWIMBENCH_AS_ROOT=1 ${swimbench} ${RUN.join(' ')} -d 20m`,
+  )
   t.after(() => child.kill('SIGKILL'))
   let stderr = ''
   child.stderr.on('data', (chunk) => {
     stderr += chunk
   })
-  await until(() => /members ran as root/.test(stderr) || child.exitCode !== null)
-  assert.match(stderr, /build ran as root.*members ran as root/s)
   const data = join(user.project, 'data')
-  await until(() => readdirSync(data).some((name) => statSync(join(data, name)).uid === 0))
+  const isRoots = (name) => statSync(join(data, name)).uid === 0
+  await until(
+    () => (existsSync(data) && readdirSync(data).some(isRoots)) || child.exitCode !== null,
+  )
+  assert.match(stderr, /Builds and members run as root/)
 
   child.kill('SIGKILL')
   await once(child, 'exit')
@@ -107,37 +111,19 @@ test('a build and a member that need root get it, and their files are handed ove
   assert.equal(user.notUsers(), `${rootsOwn}\n`)
 })
 
-/** Runs a project whose members begin with `ofMember`, in which $1 is their address and $2 their seed. */
-async function runUnderSudo(home, ofMember) {
-  const user = projectIn(home, 'true', ofMember)
-  const swimbench = `${home}/bin/node ${ENTRY.replace(ROOT, `${home}/checkout`)}`
-  const child = user.pasteSudo(`sudo env "HOME=$HOME" ${swimbench} ${RUN.join(' ')} -d 4s`)
-  const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr)])
-  const { exits = [] } = JSON.parse(stdout || assert.fail(stderr))
-  return { stderr, exits: exits.length, uid: Number.parseInt(user.read('data/member'), 10) }
+const NEEDS_ROOT = `${IDENTITY} >>attempts; ls /root || exit 1`
+
+for (const [workload, first, ofMember] of [
+  ['build', NEEDS_ROOT, 'true'],
+  ['member', 'true', NEEDS_ROOT],
+]) {
+  test(`a ${workload} that is refused something is not repeated as root`, { skip }, async () => {
+    await using home = await temporaryFolder()
+    const user = projectIn(home.path, first, ofMember)
+    const swimbench = `${home.path}/bin/node ${ENTRY.replace(ROOT, `${home.path}/checkout`)}`
+    const child = user.pasteSudo(`sudo env "HOME=$HOME" ${swimbench} ${RUN.join(' ')} -d 4s`)
+    const [, stderr] = await Promise.all([text(child.stdout), text(child.stderr)])
+    assert.deepEqual([...new Set(user.read('attempts').match(/^\d+/gm))], [`${USER}`], stderr)
+    assert.match(stderr, new RegExp(`A ${workload} failed.*SWIMBENCH_AS_ROOT=1`, 's'))
+  })
 }
-
-test('members start again as root if one that is not the first needs it', { skip }, async () => {
-  await using home = await temporaryFolder()
-  const ofMember = '[ $1 = $2 -o $(id -u) = 0 ] || ls /root || exit 1'
-  const { stderr, exits, uid } = await runUnderSudo(home.path, ofMember)
-  assert.deepEqual({ exits, uid }, { exits: 0, uid: 0 }, stderr)
-  assert.match(stderr, /members ran as root/)
-  assert.doesNotMatch(stderr, /SWIMBENCH_AS_ROOT/)
-})
-
-test('members that exit without a refusal never run as root', { skip }, async () => {
-  await using home = await temporaryFolder()
-  const { stderr, uid } = await runUnderSudo(home.path, '[ $1 = $2 ] || exit 1')
-  assert.equal(uid, USER)
-  assert.match(stderr, /SWIMBENCH_AS_ROOT=1/)
-})
-
-test('members start again as root if one is refused something later', { skip }, async () => {
-  await using home = await temporaryFolder()
-  const ofMember =
-    '[ $1 = $2 -o $(id -u) = 0 ] || { (sleep 1.5; echo Permission denied; kill $$) & }'
-  const { stderr, exits, uid } = await runUnderSudo(home.path, ofMember)
-  assert.deepEqual({ exits, uid }, { exits: 0, uid: 0 }, stderr)
-  assert.match(stderr, /members ran as root.*Permission denied/)
-})

@@ -6,8 +6,8 @@ import assert from 'node:assert/strict'
 import { globSync, mkdtempSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
-import { configFrom } from '../../agent/index.ts'
-import { type CaptureRecord, parseCaptureRecord } from '../../analysis/index.ts'
+import { configFrom } from '../../agent/protocol/presets.ts'
+import { type CaptureRecord, parseCaptureRecord } from '../../analysis/records/capture-record.ts'
 import { ProcessCluster } from '../../harness/cluster/processes/process-cluster.ts'
 import { NETWORK_CALLS } from '../../harness/machine/tools/call-filter.ts'
 import type { ToolName } from '../../harness/machine/tools/tool.ts'
@@ -300,13 +300,13 @@ describe('a capture', { skip: straceMissing || false, concurrency: 2 }, () => {
     assert.match(diff.stdout, /^ {2}sendmsg +[\d.]+ +[\d.]+/m)
     const raw = join(one.folders.traces, 'strace.txt')
     assert.equal(statSync(raw).mode & 0o777, 0o600)
-    const analyzed = await cli(['analyze-trace', '-', '--json'], {
+    const analyzed = await cli(['trace-syscalls', '-', '--json'], {
       stdin: readFileSync(raw, 'utf8'),
     })
     assert.equal(analyzed.code, 0, analyzed.stderr)
     const { tool, syscalls } = JSON.parse(analyzed.stdout)
     assert.deepEqual([tool, syscalls.calls], ['strace', one.record.syscalls.calls])
-    const listed = await cliInProcess(['runs', '--out', base.path])
+    const listed = await cliInProcess(['report', '--out', base.path])
     assert.ok(listed.stdout.includes(one.record.id), listed.stdout)
     const report = await cliInProcess(['report', one.record.id, '--out', base.path])
     assert.match(report.stdout, /System calls of /)

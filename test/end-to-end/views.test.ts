@@ -1,13 +1,13 @@
 /** Each side is a view of the author's folder: it has their ignored files and their paths, and nothing leaks in or out. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, describe, type TestContext, test } from 'node:test'
 import { findingsOfCommits } from '../../analysis/metrics/commit-settings.ts'
+import { keepMeasuredProgram } from '../../harness/building/identity/measured-program.ts'
 import { findProgram, startCommand } from '../../harness/machine/command.ts'
 import { perf } from '../../harness/profiles/perf/perf.ts'
-import { keepMeasuredProgram } from '../../harness/subjects/building/measured-program.ts'
 import { tuneWorker } from '../runner/worker-tuning.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { commit, sh, shInSide, workshop, write } from '../support/project-workshop.ts'
@@ -52,6 +52,98 @@ describe('a view', { skip }, () => {
     assert.equal(readFileSync('/proc/self/mountinfo', 'utf8').includes(root), false)
   })
 
+  test("lacks the author's build output, and has their settings, keys and data as they were", async (t) => {
+    const { root, pair } = await workshop(t, 'true')
+    commit(root, { word: 'old', '.gitignore': '*\n!word\n!.gitignore' })
+    const output = ['dist/a.js', 'a.o', 'x.tsbuildinfo', 'debug/CMakeCache.txt', 'debug/rules']
+    const given = ['data/rules', 'local.py', 'logs/first', 'secret.key']
+    write(root, {
+      ...Object.fromEntries([...output, ...given].map((path) => [path, ''])),
+      word: '',
+    })
+    sh(root, 'chmod 600 secret.key; cp /bin/true member')
+    const [base = ''] = await pair()
+    sh(root, 'echo later | tee data/rules >data/added; mkdir package; touch package/a.py')
+    const listing =
+      'mv logs logs-1; echo $(find * -type f -empty | sort) $(stat -c %a *.key) $(ls -d m*)'
+    assert.equal(
+      await shInSide(base, `{ ${listing}; } 2>/dev/null`),
+      'data/rules local.py logs-1/first secret.key 600',
+    )
+  })
+
+  test('keeps to itself what it writes to the home folder and beside the project', async (t) => {
+    const { path, root, pair } = await workshop(t, 'cat word | tee -a ~/state >>../beside')
+    process.env['HOME'] = join(path, 'home')
+    commit(root, { word: 'old' })
+    write(path, { 'project/word': 'new', 'home/state': 'own ', beside: 'own ' })
+    const trees = await pair()
+    assert.deepEqual(await inEach(trees, 'cat ~/state ../beside'), [
+      'own oldown old',
+      'own newown new',
+    ])
+    assert.equal(sh(path, 'cat home/state beside'), 'own own')
+  })
+
+  test("gets the author's generated code only if its build does not make that", async (t) => {
+    const build = 'mkdir -p lib; for f in *.ts; do cp $f lib/$f.js; done; cat hand.h >lib/hand'
+    const { root, pair } = await workshop(t, build)
+    commit(root, { 'a.ts': 'a', '.gitignore': 'lib\nhand.h' })
+    write(root, { 'added.ts': 'b', 'hand.h': '' })
+    sh(root, build)
+    assert.deepEqual(await inEach(await pair(), 'echo lib/*.js'), [
+      'lib/a.ts.js',
+      'lib/a.ts.js lib/added.ts.js',
+    ])
+    write(root, { 'generator.py': '' })
+    await assert.rejects(pair(), { message: /generator\.py.*hand\.h/, suggestion: /--build/ })
+  })
+
+  test("may remove the author's packages, although they are a mount", async (t) => {
+    const { root, pair } = await workshop(t, 'rm -rf node_modules && cp word node_modules')
+    commit(root, { word: 'old', '.gitignore': 'node_modules' })
+    write(root, { word: 'new', 'node_modules/far': 'own' })
+    const trees = await pair()
+    assert.deepEqual(await inEach(trees, 'pwd; cat node_modules'), [`${root}\nold`, `${root}\nnew`])
+  })
+
+  test("is not measured with the author's packages if it requires others, unless its build reads that", async (t) => {
+    const { root, pair } = await workshop(t, undefined, 'python3 member.py {address} {seeds}')
+    commit(root, { 'member.py': '', 'requirements.txt': 'a==1\nb\n' })
+    write(root, { 'requirements.txt': 'b # Why.\na==1', 'requirements-dev.txt': 'pytest' })
+    await pair()
+    write(root, { 'requirements.txt': 'a==2\nb\n' })
+    await assert.rejects(pair(), { suggestion: /--build .*pip install -r requirements\.txt/ })
+    const project = { start: 'python3 member.py {address} {seeds}', build: 'cat requirements.txt' }
+    await pair('HEAD', { project })
+  })
+
+  test('is not measured with the state that the other side has saved in a temporary folder', async (t) => {
+    const { root, shared, pair } = await workshop(t, 'node save.js')
+    const save = `const path = '${shared}/../' + 'saved-${process.pid}'`
+    const file = join(shared, `../saved-${process.pid}`)
+    t.after(() => rmSync(file, { force: true }))
+    const code = `${save}; require('fs').existsSync(path) || require('fs').writeFileSync(path, 'x')`
+    commit(root, { 'save.js': code, 'member.js': 'old' })
+    write(root, { 'member.js': 'fresh' })
+    await assert.rejects(pair(), { message: /saved-\d+, which the base has saved/ })
+  })
+
+  test("is not replaced by a plain checkout whose build could write to the author's files", async (t) => {
+    const { path, root, pair, refuseViews } = await workshop(t, 'make')
+    Object.assign(process.env, { HOME: path, OUT: join(root, 'bin') })
+    refuseViews()
+    write(path, { own: 'own' })
+    for (const target of [`${root}/own`, '~/own', '$(HOME)/own', '$(OUT)']) {
+      commit(root, { Makefile: `all:\n\tcp word ${target}\n`, word: 'old' })
+      write(root, { word: 'new' })
+      await assert.rejects(pair(), { message: /the build could write to/ })
+    }
+    commit(root, { Makefile: 'all:\n\tcp word made\ninstall:\n\tcp made ~/own\n' })
+    await pair('HEAD')
+    assert.equal(sh(path, 'cat own'), 'own')
+  })
+
   test('does not write through a link to the output folder', async (t) => {
     const { path, root, pair } = await workshop(t, 'mkdir -p build; cp word build')
     commit(root, { word: 'old', '.gitignore': 'build' })
@@ -63,14 +155,14 @@ describe('a view', { skip }, () => {
 
   test('leaves out what the author edits, adds and builds meanwhile', async (t) => {
     const wait = 'touch $PLACE/began; until test -e $PLACE/done; do sleep 0.02; done'
-    const { path, root, pair } = await workshop(t, `${wait}; make -s`)
+    const { shared: path, root, pair } = await workshop(t, `${wait}; make -s`)
     process.env['PLACE'] = path
     const makefile = 'all: a.o\n\tcat a.o *.c >out\na.o: a.c\n\tcp a.c a.o\n'
     commit(root, { 'a.c': 'old', Makefile: makefile, '.gitignore': '*.o\nout' })
     write(root, { 'a.c': 'new' })
     using _author = setInterval(() => {
       if (existsSync(join(path, 'began')) && !existsSync(join(path, 'done')))
-        sh(root, 'echo later | tee a.c >b.c; make -s; touch ../done')
+        sh(root, 'echo later | tee a.c >b.c; make -s; touch $PLACE/done')
     }, 20)
     assert.deepEqual(await inEach(await pair(), 'cat out'), ['oldold', 'newnew'])
   })
@@ -106,6 +198,15 @@ describe('a view', { skip }, () => {
     assert.deepEqual(await inEach(await pair(), 'ar t lib.a'), ['old.o', 'new.o'])
   })
 
+  test('is never given up for a build that has replaced a file outside it', async (t) => {
+    const { path, root, pair } = await workshop(t, 'cd $PLACE; echo harm >own; false')
+    process.env['PLACE'] = path
+    commit(root, { word: 'old' })
+    write(path, { own: 'own', 'project/word': 'new' })
+    await assert.rejects(pair(), /does not build/)
+    assert.equal(sh(path, 'cat own'), 'own')
+  })
+
   test("is never given up for a build that names the author's folder", async (t) => {
     const { root, pair } = await workshop(t, 'sh build.sh')
     commit(root, { 'build.sh': `#!/bin/sh\ntouch ${root}/harm; false`, word: 'old' })
@@ -132,7 +233,7 @@ describe('a view', { skip }, () => {
 
   test('gives way to plain checkouts if the build fails in it, or would leave it', async (t) => {
     for (const build of [
-      'mkdir build && cp word build',
+      'case $PWD in */project) exit 1; esac; mkdir build && cp word build',
       'mkdir -p build; cp word build; : docker run',
     ]) {
       const { root, pair, notes } = await workshop(t, build)
@@ -142,7 +243,7 @@ describe('a view', { skip }, () => {
         'old',
         'new',
       ])
-      assert.equal(notes.filter((note) => note.includes('plain checkout')).length, 1)
+      assert.equal(notes.filter((note) => note.includes('is a plain checkout')).length, 1)
     }
   })
 
@@ -191,7 +292,7 @@ describe('a view', { skip }, () => {
     await using folder = await temporaryFolder()
     const module = (name: string): string => import.meta.resolve(`../../harness/machine/${name}.ts`)
     write(folder.path, {
-      'own/ignored': 'seen',
+      'own/ignored/file': 'seen',
       'build/tree/file': '',
       'user.mjs': `import { runCommand, startCommand } from '${module('command')}'
         import { inNetworkOfProcess, withOwnNetworks } from '${module('namespaces')}'
@@ -200,11 +301,11 @@ describe('a view', { skip }, () => {
         process.setgroups([]), process.setgid(54321), process.setuid(54321)
         // A change of user hides this process's descriptors from its children.
         koffi.load(null).func('int prctl(int, long)')(4, 1)
-        await openView(top + '/own', top + '/build/tree', [])
+        await openView(top + '/own', top + '/build/tree', { shown: [top + '/own/ignored'] })
         const network = withOwnNetworks(false, ['unshare', '--net', 'sh', '-c', 'echo; exec cat'])
         await using holder = await startCommand(network.file, network.args, { stdin: 'pipe' })
         await holder.lines().next()
-        const { file, args } = inNetworkOfProcess(holder.pid, true, ['sh', '-c', 'cat ignored; rm ignored; id -u'])
+        const { file, args } = inNetworkOfProcess(holder.pid, true, ['sh', '-c', 'cat ignored/*; rm ignored/*; id -u'])
         const { stdout, stderr } = await runCommand(file, args, { cwd: top + '/build/tree' })
         console.log(stdout + stderr + (await runCommand('rm', ['-r', top + '/build'])).exit.code)`.replace(
         /^/,
@@ -216,7 +317,7 @@ describe('a view', { skip }, () => {
       execFileSync(process.execPath, ['user.mjs'], { cwd: folder.path, encoding: 'utf8' }),
       'seen54321\n0\n',
     )
-    assert.equal(sh(folder.path, 'ls own'), 'ignored')
+    assert.equal(sh(folder.path, 'ls own/ignored'), 'file')
   })
 })
 
@@ -261,10 +362,11 @@ describe('a derived build', { skip }, () => {
   test('is not trusted with a changed schema whose generated code git ignores', async (t) => {
     const { root, codesAfter } = await measured(t, '')
     commit(root, { 'wire.proto': 'old', '.gitignore': 'member\n*_gen.h' })
-    write(root, { 'wire_gen.h': '' })
-    await codesAfter(member('new'))
+    write(root, { 'wire_gen.h': 'enum { FIELDS = 1 };' })
+    const source = `#include "wire_gen.h"\n${member('new')}`
+    await codesAfter(source)
     write(root, { 'wire.proto': 'new' })
-    await assert.rejects(codesAfter(member('new')), { message: /wire\.proto.*wire_gen\.h/ })
+    await assert.rejects(codesAfter(source), { message: /wire\.proto.*wire_gen\.h/ })
   })
 
   test("is not checked once it is the author's word", async (t) => {

@@ -1,7 +1,7 @@
 /** The command line for long fuzzing sessions: `npm run fuzz -- --target strace --minutes 60`. */
 import { randomInt } from 'node:crypto'
 import { parseArgs } from 'node:util'
-import { formatCount } from '../../analysis/index.ts'
+import { formatCount } from '../../analysis/formatting/format.ts'
 import { Counterexample, fuzz } from './fuzz.ts'
 import { TARGETS, type TargetName } from './targets.ts'
 

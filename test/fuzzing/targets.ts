@@ -28,7 +28,7 @@ import {
   viewTable,
 } from './targets/records.ts'
 import { secrets } from './targets/secrets.ts'
-import { memberLog, packetFile } from './targets/stories.ts'
+import { packetFile } from './targets/stories.ts'
 import { jfrSamples, pySpyTrace } from './targets/timed-samples.ts'
 
 export const TARGETS = {
@@ -65,7 +65,6 @@ export const TARGETS = {
   log,
   list,
   secrets,
-  'member-log': memberLog,
   'crash-report': crashReports,
   'member-errors': memberErrors,
   'packet-file': packetFile,

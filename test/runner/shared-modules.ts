@@ -1,6 +1,5 @@
 /** Loads the modules that nearly every worker needs, so that they are in the compile cache. */
 import '../../agent/index.ts'
-import '../../analysis/index.ts'
 import '../../harness/index.ts'
 import { loadCommands } from '../support/command-surface.ts'
 

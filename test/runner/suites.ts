@@ -23,7 +23,6 @@ const KINDS: readonly (readonly [Kind, string])[] = [
   // Its member takes every core for a moment, which would stall the clusters of other tests.
   ['timed', 'test/end-to-end/realtime.test.ts'],
   ['end-to-end', 'test/{end-to-end,smoke}/**'],
-  ['end-to-end', 'test/compatibility/built.test.ts'],
   // They need a process of their own, because the harness remembers its guard and the tools of the virtual machine.
   ['end-to-end', 'test/harness/**/*.virtual.test.ts'],
   ['unit', 'test/{analysis,simulation}/**'],
@@ -51,17 +50,15 @@ const DEMANDING = [
   'test/harness/cluster/packets/run-observer.memberlist.test.ts',
   'test/harness/cluster/packets/unseal.test.ts',
   // They install packages, pack Node or attach to real processes.
-  'test/harness/measurements/building/build-agent.test.ts',
+  'test/harness/measurements/sides/build-agent.test.ts',
   'test/harness/cluster/hosts/own-program.test.ts',
   'test/harness/profiles/inspector/inspector.test.ts',
   'test/harness/profiles/perf/perf.test.ts',
   'test/harness/profiles/zero-x/zero-x.test.ts',
   'test/harness/perf-stat/record-perf-stat.test.ts',
   'test/harness/capture/target/target.test.ts',
-  // They run hundreds of commands for each release.
-  'test/compatibility/{built,verdicts}.test.ts',
-  // They start the compiler.
-  'test/compatibility/api/*.test.ts',
+  // It runs hundreds of commands for each release.
+  'test/compatibility/verdicts.test.ts',
   // It starts several processes for each of thirty workflow runs, and waits for retries.
   'test/packaging/action.test.ts',
   // Each starts dozens of real members or network hosts.

@@ -1,7 +1,6 @@
 /** The unit tests in folders whose other tests may start processes or depend on real time. */
 export const UNIT_FILES: readonly string[] = [
   'test/architecture.test.ts',
-  'test/compatibility/surface.test.ts',
   // Processes that other files have started would end its waits with a signal when they end.
   'test/agent/transport/linux/epoll.test.ts',
   'test/harness/cli/flags/capture-flags.test.ts',

@@ -1,7 +1,8 @@
 /** Error rates of the comparison statistics, from 200 synthetic comparisons of each kind. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { type CompareOptions, compareSides, type Verdict } from '../../analysis/index.ts'
+import { compareSides } from '../../analysis/compare/metrics/compare-sides.ts'
+import type { CompareOptions, Verdict } from '../../analysis/records/comparison.ts'
 import { type SimulatedComparison, simulatedSides } from '../support/simulated-runs.ts'
 
 const COMPARISONS = 200

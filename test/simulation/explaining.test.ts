@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
-import { configFrom, type PresetName } from '../../agent/index.ts'
+import { configFrom, type PresetName } from '../../agent/protocol/presets.ts'
 import { diagnoseStory } from '../../analysis/explain/stored-runs/diagnose-story.ts'
-import { explain, findingsOf, type RunRecord, type Story } from '../../analysis/index.ts'
+import type { Story } from '../../analysis/explain/stored-runs/story.ts'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { performSimulated } from '../../harness/run/simulation/simulate-run.ts'
 import { seedCount } from '../support/seed-count.ts'
 import { shortRun } from '../support/short-run.ts'
@@ -27,7 +28,7 @@ async function simulated(
   const { views, cycles, endedAtNs = 0 } = facts.measurement
   views.conclude(endedAtNs)
   const story: Story = { label: 'x', changes: views.table.rows, doubts: [] }
-  const probes = { table: cycles.table, intervalS: protocol.probeIntervalMs / 1000 }
+  const probes = cycles.table
   const befallen = new Set(facts.faults.flatMap(({ from, to }) => [...(from ?? []), ...(to ?? [])]))
   return { story, probes, befallen }
 }
@@ -68,19 +69,4 @@ test('loss on every link is not blamed on a member', async () => {
     ])
     assert.deepEqual(found, [[undefined, 'packet-loss']], `seed ${seed}`)
   }
-})
-
-test('the released API names the crashed member', async () => {
-  const { story, probes, befallen } = await simulated('crash', { crashes: 1 }, 'default', 1)
-  const explanation = explain({ ...story, probes })
-  const [crashed] = befallen
-  assert.deepEqual(explanation.tally, { count: 1, refuted: 0, confirmed: 1, open: 0 })
-  assert.deepEqual(
-    explanation.culprits.map(({ member, cause, deaths }) => [member, cause, deaths]),
-    [[crashed, 'accused-down', 1]],
-  )
-  assert.deepEqual(
-    findingsOf(explanation).map(({ member, isCertain }) => [member, isCertain]),
-    [[crashed, true]],
-  )
 })

@@ -1,7 +1,7 @@
 /** Error rates of step detection in the presence of outliers, from 100 synthetic histories of each kind. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import type { HistorySeries } from '../../analysis/index.ts'
+import type { HistorySeries } from '../../analysis/history/history.ts'
 import { historyOf, sampleCommits, sampleHistoryRun } from '../support/sample-history.ts'
 import { normalFrom } from '../support/simulated-runs.ts'
 

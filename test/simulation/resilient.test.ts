@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { configFrom, Swim } from '../../agent/index.ts'
+import { configFrom } from '../../agent/protocol/presets.ts'
+import { Swim } from '../../agent/protocol/swim.ts'
 import '../support/seed-properties.ts'
 import { type ClusterOptions, VirtualCluster } from '../support/virtual-cluster.ts'
 

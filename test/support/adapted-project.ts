@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { configFrom } from '../../agent/index.ts'
+import { configFrom } from '../../agent/protocol/presets.ts'
 import type { MemberProgram } from '../../harness/subjects/implementation.ts'
 import { sampleCommand } from '../../harness/subjects/sample-command.ts'
 import { cliInProcess, type InProcessOptions } from './cli-in-process.ts'

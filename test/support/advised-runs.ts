@@ -1,5 +1,5 @@
 /** Builds run records with chosen numbers of late detections and false deaths, for tests of the settings search. */
-import type { RunRecord } from '../../analysis/index.ts'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { sampleRun } from './sample-run.ts'
 
 export type AdvisedRuns = {

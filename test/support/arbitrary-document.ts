@@ -1,6 +1,13 @@
 /** Generates report documents with every kind of block, for property tests of the renderers. */
 import fc from 'fast-check'
-import type { Block, Cell, Document, Piece, Table, Text } from '../../analysis/index.ts'
+import type {
+  Block,
+  Cell,
+  Document,
+  Piece,
+  Table,
+  Text,
+} from '../../analysis/documents/document.ts'
 import { HOSTILE } from './hostile-record.ts'
 
 /** Untrusted text, including injection attempts. */

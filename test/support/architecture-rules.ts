@@ -172,7 +172,7 @@ export const RULES: readonly Rule[] = [
     says: ['analysis/a.ts imports harness/', 'agent/b.ts imports analysis/'],
   },
   {
-    sentence: 'the public entry points and their compatibility adapters are not used internally',
+    sentence: 'the public entry points are not used internally',
     offenders: (tree) =>
       modulesIn(tree, ...SOURCE_FOLDERS)
         .filter(([path]) => !PUBLIC.test(path))

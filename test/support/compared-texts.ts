@@ -1,4 +1,6 @@
 /** Compares two texts of samples as `compare old=FILE new=FILE` does, without files. */
+
+import { withDecision } from '../../analysis/compare/report/comparison-verdict.ts'
 import { parseSamples } from '../../analysis/compare/samples/parse-samples.ts'
 import type { Comparison } from '../../analysis/records/comparison.ts'
 import { judgeComparison } from '../../harness/compare/judge-sides.ts'
@@ -18,13 +20,15 @@ export async function compareTexts(
     candidate: sourceOf('new', candidate, ofCandidate),
   })
   const folders = { resultsDir: '/nonexistent', tracesDir: '/nonexistent' }
-  const { comparison } = await judgeComparison(sides, {
-    margin: 0.05,
-    primary: undefined,
-    normalizeBy: 'none',
-    seed: 1,
-    ...folders,
-  })
+  const comparison = withDecision(
+    await judgeComparison(sides, {
+      margin: 0.05,
+      primary: undefined,
+      normalizeBy: 'none',
+      seed: 1,
+      ...folders,
+    }),
+  )
   return comparison
 }
 

@@ -1,6 +1,6 @@
 /** A stand-in for a build of our agent, made from the sources without a compiler, optionally with one edit. */
 import assert from 'node:assert/strict'
-import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { stripTypeScriptTypes } from 'node:module'
 import { dirname, join } from 'node:path'
 
@@ -26,6 +26,9 @@ export function editedAgent(tree: string, edit?: Edit): string {
     writeFileSync(path, code)
   }
   writeFileSync(join(tree, 'package.json'), '{ "type": "module" }')
+  // A real build bundles the library with which the agent parses addresses.
+  const library = 'node_modules/ipaddr.js'
+  cpSync(join(ROOT, library), join(tree, 'dist', library), { recursive: true })
   return tree
 }
 

@@ -1,7 +1,7 @@
 /** A library that builds without a toolchain or a registry. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Library } from '../../harness/subjects/building/library.ts'
+import type { Library } from '../../harness/building/libraries/library.ts'
 
 export const FAKE_LIBRARY: Library = {
   name: 'fake',

@@ -1,5 +1,6 @@
 /** Builds the record of a fault that affects one member. */
-import type { Fault, FaultKind } from '../../analysis/index.ts'
+import type { Fault } from '../../analysis/records/fault.ts'
+import type { FaultKind } from '../../analysis/records/fault-kinds.ts'
 
 export function faultOf(
   kind: FaultKind,

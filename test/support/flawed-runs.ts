@@ -140,6 +140,14 @@ export const FLAWS = {
     accusations: [{ member: 'a', by: 'b', startedAtS: 2, endedAtS: 3, outcome: 'refuted' }],
   },
   'probes-timed-out': { probes: { ...FLAWLESS.probes, timedOut: 1 } },
+  'error-replies': {
+    outcomes: {
+      replies: [{ type: { request: '', words: [] }, status: 'HTTP 500', bytes: 9, count: 1 }],
+      unanswered: 0,
+      unread: 0,
+    },
+  },
+  'requests-untimed': { outcomes: { replies: [], unanswered: 0, unread: 9 } },
   'rtt-unmeasured': { rtt: null, rttWithheld: 'requests and replies could not be told apart' },
   'suspicions-unreported': { ...foreign, probes: { ...FLAWLESS.probes, timedOut: null } },
   'forwarding-changed': warned('forwarding-changed'),

@@ -1,5 +1,5 @@
 /** A run record in which every free-text field holds an injection payload, for tests of escaping. */
-import { parseRunRecord, type RunRecord } from '../../analysis/index.ts'
+import { parseRunRecord, type RunRecord } from '../../analysis/records/run-record.ts'
 import { faultOf } from './fault-of.ts'
 import { sampleRun } from './sample-run.ts'
 

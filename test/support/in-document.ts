@@ -7,7 +7,7 @@ import {
   plainText,
   type Table,
   type Text,
-} from '../../analysis/index.ts'
+} from '../../analysis/documents/document.ts'
 
 /** A document or a part of one. */
 type Holder = Pick<Document, 'blocks'>

@@ -29,9 +29,8 @@ const FEATURES = [
 
 /** The layers of each source folder, from top to bottom. The features together are one layer, and the layers below it are shared. */
 const LAYERS = {
-  agent: ['compat', 'process', 'telemetry', 'bare-rtt', 'runtime', 'transport', 'wire', 'protocol'],
+  agent: ['process', 'telemetry', 'bare-rtt', 'runtime', 'transport', 'wire', 'protocol'],
   analysis: [
-    'compat',
     'features',
     'browser',
     'documents',
@@ -52,6 +51,7 @@ const LAYERS = {
     'library',
     'features',
     'pages',
+    'building',
     'store',
     'cluster',
     'subjects',
@@ -60,8 +60,8 @@ const LAYERS = {
   ],
 }
 
-/** The public API. It has to export whatever a release exported, so entries do not limit it. */
-export const PUBLIC = /^(?:agent|analysis|harness)\/(?:index\.ts$|compat\/)/
+/** The public API, which entries do not limit. */
+export const PUBLIC = /^(?:agent|analysis|harness)\/index\.ts$/
 
 export function featureOf(path: string): string | undefined {
   const [root, folder] = path.split('/')
@@ -70,7 +70,8 @@ export function featureOf(path: string): string | undefined {
 
 /** 0 for the top layer, -1 for an unknown one, and undefined for a file beside the layers. */
 function depthOf(path: string): number | undefined {
-  const [root, folder, file] = path.split('/')
+  // The built-in subjects declare their toolchains, so the two folders are one layer.
+  const [root, folder, file] = path.replace('building/libraries/', 'subjects/').split('/')
   return file === undefined
     ? undefined
     : LAYERS[root]?.indexOf(featureOf(path) ? 'features' : folder)

@@ -1,7 +1,8 @@
 /** Builds scripted agent events for tests of `Measurement`. Times are in seconds from zero. */
-import type { AgentEvent } from '../../agent/index.ts'
+import type { AgentEvent } from '../../agent/contract.ts'
 import { zeroCounters } from '../../agent/protocol/counters.ts'
-import { type Fault, outagesOf } from '../../analysis/index.ts'
+import { outagesOf } from '../../analysis/metrics/detection/outages.ts'
+import type { Fault } from '../../analysis/records/fault.ts'
 import type { MeasuredProcess } from '../../harness/run/record/agent-life.ts'
 import { Measurement } from '../../harness/run/record/measurement.ts'
 

@@ -1,7 +1,7 @@
 /** Starts a two-member cluster of the built-in agent from this process, and briefly profiles one member. */
 import assert from 'node:assert/strict'
 import { relative } from 'node:path'
-import type { Profile } from '../../analysis/index.ts'
+import type { Profile } from '../../analysis/stacks/profile.ts'
 import { waitWithProgress } from '../../harness/capture/capture-progress.ts'
 import type { Target } from '../../harness/capture/target/target.ts'
 import { openTargetOrCluster } from '../../harness/capture/target/target-or-cluster.ts'

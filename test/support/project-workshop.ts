@@ -3,12 +3,12 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { TestContext } from 'node:test'
+import { buildProject } from '../../harness/building/checkout/build-project.ts'
+import { beginCommand } from '../../harness/building/checkout/command-scope.ts'
+import { resolveRevision } from '../../harness/building/checkout/revision.ts'
 import { runCommand } from '../../harness/machine/command.ts'
-import { buildPair } from '../../harness/measurements/building/build-pair.ts'
-import { buildProject } from '../../harness/measurements/building/build-project.ts'
-import { beginCommand } from '../../harness/measurements/building/command-scope.ts'
-import { resolveRevision } from '../../harness/measurements/building/revision.ts'
-import { buildSide } from '../../harness/measurements/building/side.ts'
+import { buildPair } from '../../harness/measurements/sides/build-pair.ts'
+import { buildSide } from '../../harness/measurements/sides/side.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
@@ -41,11 +41,13 @@ export function commit(root: string, files: Files): void {
 export async function workshop(t: TestContext, command?: string, start = START) {
   const folder = await temporaryFolder()
   const { path } = folder
+  const meeting = await temporaryFolder()
   const variables = { ...process.env }
   t.after(async () => {
     for (const name of Object.keys(process.env)) delete process.env[name]
     Object.assign(process.env, variables)
     await folder[Symbol.asyncDispose]()
+    await meeting[Symbol.asyncDispose]()
   })
   Object.assign(process.env, { XDG_CACHE_HOME: path, CARGO_HOME: join(path, 'cargo') })
   const root = join(path, 'project')
@@ -62,6 +64,8 @@ export async function workshop(t: TestContext, command?: string, start = START) 
   const shop = {
     path,
     root,
+    /** A folder in which the test sees what a side writes. */
+    shared: meeting.path,
     notes,
     build: async (ref?: string, options = {}) =>
       buildProject(project, await resolveRevision(root, ref), { ...building, ...options }),

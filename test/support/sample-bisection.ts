@@ -1,5 +1,5 @@
 /** A sample bisection of four commits. One does not build, so the result is a range of two suspects. */
-import type { Bisection } from '../../analysis/index.ts'
+import type { Bisection } from '../../analysis/records/bisection.ts'
 
 const sha = (digit: string) => digit.repeat(40)
 

@@ -1,15 +1,11 @@
 /** Builds seeded synthetic comparisons for report tests, and stores synthetic runs of a commit on disk. */
 import { join } from 'node:path'
-import {
-  type CompareOptions,
-  type ComparisonFindings,
-  compareSides,
-  encodeHistogram,
-  histogramOf,
-  type RunHistogram,
-  type RunRecord,
-  shiftFunction,
-} from '../../analysis/index.ts'
+import { compareSides } from '../../analysis/compare/metrics/compare-sides.ts'
+import { type RunHistogram, shiftFunction } from '../../analysis/compare/metrics/shift-function.ts'
+import type { ComparisonReportInput as ComparisonFindings } from '../../analysis/compare/report/comparison-report-input.ts'
+import { encodeHistogram, histogramOf } from '../../analysis/metrics/latency/rtt-histogram.ts'
+import type { CompareOptions } from '../../analysis/records/comparison.ts'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { randomFrom, sampleRun } from './sample-run.ts'
 import { simulatedSides } from './simulated-runs.ts'
 import { writeSample } from './stored-run.ts'

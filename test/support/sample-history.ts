@@ -7,9 +7,10 @@ import {
   sampleHistory,
 } from '../../analysis/history/build-history.ts'
 import type { History, HistoryRun } from '../../analysis/history/history.ts'
-import { METRICS, type Quantity } from '../../analysis/index.ts'
+import { METRICS } from '../../analysis/metrics/catalogue.ts'
 import type { Circumstances } from '../../analysis/records/comparison.ts'
 import type { LineCommit } from '../../analysis/records/line-commit.ts'
+import type { Quantity } from '../../analysis/records/quantity.ts'
 import { randomFrom } from './sample-run.ts'
 
 /** Shas begin with `c000`, `c001` … so that a test can name them. */

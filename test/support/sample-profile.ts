@@ -1,5 +1,8 @@
 /** A sample profile record built from folded stacks. Some of its texts contain terminal escape sequences. */
-import { type ProfileReport, parseFolded, reportProfiles } from '../../analysis/index.ts'
+
+import { reportProfiles } from '../../analysis/profiles/metrics/report-profiles.ts'
+import { parseFolded } from '../../analysis/profiles/readers/folded.ts'
+import type { ProfileReport } from '../../analysis/records/profile-report.ts'
 import type { ProfileRecord } from '../../harness/profiles/record-profile.ts'
 import { sampleRun } from './sample-run.ts'
 

@@ -2,20 +2,19 @@
  * Generates a realistic run from a seed, without a cluster, as input for tests of analysis and reports. Probe cycles
  * have log-normal RTTs with a long tail, and crashes are detected with the protocol's timing.
  */
+import { Accusations } from '../../analysis/metrics/detection/accusations.ts'
+import { Detections } from '../../analysis/metrics/detection/detections.ts'
+import { outagesOf } from '../../analysis/metrics/detection/outages.ts'
+import { figuresOf } from '../../analysis/metrics/latency/cycle-figures.ts'
+import { recordWarnings } from '../../analysis/metrics/record-warnings.ts'
+import { type ProbeTable, rowsWith } from '../../analysis/records/probe-table.ts'
+import { ProbeTableBuilder } from '../../analysis/records/probe-table-builder.ts'
 import {
-  Accusations,
-  Detections,
-  figuresOf,
-  outagesOf,
-  type ProbeTable,
-  ProbeTableBuilder,
   type RunRecord,
-  recordWarnings,
-  rowsWith,
   SCHEMA_VERSION,
   type SlowCycle,
-  type ViewChange,
-} from '../../analysis/index.ts'
+} from '../../analysis/records/run-record.ts'
+import type { ViewChange } from '../../analysis/records/view-change.ts'
 import { faultOf } from './fault-of.ts'
 import { sampleBareRtt, sampleRuntime, sampleSplit } from './sample-segments.ts'
 import type { ToldRecord } from './told-record.ts'

@@ -1,10 +1,8 @@
 /** The parts of a sample run that only the FFI transport reports: RTT segments, baseline RTT and runtime pauses. */
-import {
-  type CycleFigures,
-  type ProbeTable,
-  type RunRecord,
-  summarizeLatency,
-} from '../../analysis/index.ts'
+import type { CycleFigures } from '../../analysis/metrics/latency/cycle-figures.ts'
+import { summarizeLatency } from '../../analysis/metrics/latency/summarize-latency.ts'
+import type { ProbeTable } from '../../analysis/records/probe-table.ts'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
 
 /** Each segment's share of a typical RTT, in the order of `SEGMENT_NAMES`. Thread wake-ups dominate. */
 const USUAL_SHARES = [0.12, 0.31, 0.06, 0.11, 0.34, 0.06] as const

@@ -1,5 +1,6 @@
 /** Builds sweep points whose runs have chosen detection times and false deaths. */
-import type { Accusation, RunRecord, SurveyPoint } from '../../analysis/index.ts'
+import type { Accusation, RunRecord } from '../../analysis/records/run-record.ts'
+import type { SurveyPoint } from '../../analysis/sweep/survey.ts'
 import { sampleRun } from './sample-run.ts'
 
 export type SamplePoint = {

@@ -1,6 +1,6 @@
 /** A run of the members A and B without a cluster, for tests that call its recorders themselves. */
-import { configFrom } from '../../agent/index.ts'
-import type { Fault } from '../../analysis/index.ts'
+import { configFrom } from '../../agent/protocol/presets.ts'
+import type { Fault } from '../../analysis/records/fault.ts'
 import { recordersFor } from '../../harness/run/recorders/list.ts'
 import { type RunOptions, soleAgent } from '../../harness/run/run-options.ts'
 import { Run, type RunPlan } from '../../harness/run/run-state.ts'

@@ -1,6 +1,6 @@
 /** Runs Serf members in a virtual network with a packet observer, and collects their logs. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { AgentEvent } from '../../agent/index.ts'
+import type { AgentEvent } from '../../agent/contract.ts'
 import type { Decoder } from '../../analysis/readers/decoders/decoder.ts'
 import { MemberlistDecoder } from '../../analysis/readers/decoders/memberlist.ts'
 import { RunObserver } from '../../harness/cluster/packets/run-observer.ts'

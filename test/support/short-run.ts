@@ -5,7 +5,7 @@
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { configFrom } from '../../agent/index.ts'
+import { configFrom } from '../../agent/protocol/presets.ts'
 import { readCommit } from '../../harness/machine/commit.ts'
 import { readProcess } from '../../harness/machine/process-info.ts'
 import { recordRun } from '../../harness/run/run.ts'

@@ -1,5 +1,7 @@
 /** A synthetic overhead measurement, for tests of its report. */
-import { type ArmRun, armCosts, type Overhead, overheadWarnings } from '../../analysis/index.ts'
+import { type ArmRun, armCosts } from '../../analysis/overhead/arms.ts'
+import type { Overhead } from '../../analysis/overhead/overhead-document.ts'
+import { overheadWarnings } from '../../analysis/overhead/overhead-warnings.ts'
 import { ARMS } from '../../harness/overhead/overhead-arms.ts'
 import { sampleRun } from './sample-run.ts'
 

@@ -1,5 +1,5 @@
 /** A small run record with fixed values, for tests that compare report output exactly. */
-import type { AgentRecord, Distribution, RunRecord } from '../../analysis/index.ts'
+import type { AgentRecord, Distribution, RunRecord } from '../../analysis/records/run-record.ts'
 import { sampleRun } from './sample-run.ts'
 import type { ToldRecord } from './told-record.ts'
 

@@ -3,7 +3,7 @@
  * a run are autocorrelated, and the machine's speed drifts during the comparison.
  */
 import { seededRandom } from '../../agent/runtime/random.ts'
-import type { RunValues, Side } from '../../analysis/index.ts'
+import type { RunValues, Side } from '../../analysis/records/comparison.ts'
 
 export type SimulatedComparison = {
   readonly seed: number

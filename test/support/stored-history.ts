@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { RunRecord } from '../../analysis/index.ts'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { randomFrom, sampleRun } from './sample-run.ts'
 import type { ToldRecord } from './told-record.ts'
 

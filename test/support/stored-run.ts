@@ -1,6 +1,7 @@
 /** Writes a sample run to disk in the layout that `run` uses. */
 import { join } from 'node:path'
-import { histogramOf, type RunRecord } from '../../analysis/index.ts'
+import { histogramOf } from '../../analysis/metrics/latency/rtt-histogram.ts'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { writeRun } from '../../harness/store/write-run.ts'
 import { type SampleRun, sampleRun } from './sample-run.ts'
 

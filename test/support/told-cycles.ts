@@ -1,7 +1,8 @@
 /** Reads the probe cycles and answers that agents reported, from a run's traces folder. */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type AgentEvent, ATTRIBUTES, SPAN_NAMES } from '../../agent/index.ts'
+import type { AgentEvent } from '../../agent/contract.ts'
+import { ATTRIBUTES, SPAN_NAMES } from '../../agent/telemetry/attributes.ts'
 import { plainAttributes, spansOf } from '../../harness/cluster/telemetry/otlp.ts'
 
 /** A directly acked cycle. */

@@ -1,5 +1,5 @@
 /** Narrows a run record to one with all optional metrics present, as the built-in agent reports them. */
-import type { ProbeCounts, RunRecord } from '../../analysis/index.ts'
+import type { ProbeCounts, RunRecord } from '../../analysis/records/run-record.ts'
 
 export type ToldRecord = RunRecord & {
   readonly rtt: NonNullable<RunRecord['rtt']>

@@ -1,5 +1,5 @@
 /** Reduces a run record to that of an implementation that reports only membership. */
-import type { ProbeCounts, RunRecord } from '../../analysis/index.ts'
+import type { ProbeCounts, RunRecord } from '../../analysis/records/run-record.ts'
 
 const UNKNOWN: ProbeCounts = {
   intended: null,

@@ -1,5 +1,5 @@
 /** Shorthand for view changes: `says('a', 'b', 'suspect', 3)` means that a marks b as suspect at second 3. */
-import type { ViewChange } from '../../analysis/index.ts'
+import type { ViewChange } from '../../analysis/records/view-change.ts'
 
 export function says(
   agent: string,

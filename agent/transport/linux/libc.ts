@@ -104,7 +104,6 @@ function functionsOf(koffi: Koffi): Libc {
     recvmmsg: c.func('int recvmmsg(int, uintptr_t, uint, int, uintptr_t)'),
     epollCreate1: c.func('int epoll_create1(int)'),
     epollCtl: c.func('int epoll_ctl(int, int, int, uintptr_t)'),
-    epollPwait2: epollPwait2Of(c),
     timerfdCreate: c.func('int timerfd_create(int, int)'),
     timerfdSettime: c.func('int timerfd_settime(int, int, uintptr_t, uintptr_t)'),
     clockGettime: c.func('int clock_gettime(int, uintptr_t)'),
@@ -112,6 +111,8 @@ function functionsOf(koffi: Koffi): Libc {
     syscall: c.func('long syscall(long, int, uintptr_t, uint)'),
     errno: () => koffi.errno(),
     mallocTrim: optional(c, 'int malloc_trim(size_t)'),
+    // V8's profiler names all these calls after the last one. A sample that has lost its callers is nearly always in the wait.
+    epollPwait2: epollPwait2Of(c),
   }
 }
 

@@ -18,7 +18,7 @@ import { LONGEST_SLICE_NS, schedule } from './schedule.ts'
 const BACKGROUND_NICE = 10
 /**
  * The telemetry thread's time slice. A long one lets the protocol thread preempt it.
- * To check: `npm run bench:rtt -- --part fast` ("lag p99"), with and without it.
+ * To check: `npm run bench -- rtt --part fast` ("lag p99"), with and without it.
  */
 const BACKGROUND_SLICE_NS = LONGEST_SLICE_NS
 /** The lowest real-time priority (sched(7)): above every normal thread, and below all other real-time ones. */
@@ -32,7 +32,7 @@ export type Priority = {
   readonly backgroundThread: number | undefined
   /**
    * Requests SCHED_FIFO for the calling thread. At one probe per millisecond on two cores, it reduces skipped cycles to
-   * a tenth (`npm run bench:rtt -- --part fast`). It needs privileges, and a refusal is an error, because a run without
+   * a tenth (`npm run bench -- rtt --part fast`). It needs privileges, and a refusal is an error, because a run without
    * it would measure something else.
    */
   readonly isRealtime: boolean

@@ -14,7 +14,7 @@ import type { RunFinding } from '../../judgement/findings/assess-run.ts'
 import { findingOf } from '../../judgement/findings/assess-run.ts'
 import { denyingIn } from '../../judgement/findings/use-of-run.ts'
 import { lineSignature } from '../../judgement/signatures/signature.ts'
-import type { FailureKind, StoredFailure } from '../../records/failures.ts'
+import type { FailureKind } from '../../records/failures.ts'
 import type { MemberError } from '../../records/member-errors.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { judgementOfFailure } from '../case-failure.ts'
@@ -25,7 +25,6 @@ import {
   inconclusive,
   machineShortage,
   missedExpectation,
-  signatureOf,
   violation,
   whyBroken,
 } from '../judge.ts'
@@ -75,10 +74,7 @@ export function judgeRun(
   const { timeline, marks = [], durationS } = record
   const history = timeline && { ...timeline, marks, endS: durationS }
   const missed = history ? missedExpectations(record, history, schedule, limits, stopsItself) : []
-  const ofCase = missed.map(({ judgement, kind, formerSignatures }) => ({
-    ...missedExpectation(judgement, kind),
-    ...(formerSignatures && { formerSignatures }),
-  }))
+  const ofCase = missed.map(({ judgement, kind }) => missedExpectation(judgement, kind))
   // Members that are told falsehoods may break their contracts and log errors, but must not crash.
   const isMisled = misleads(schedule)
   const all = failuresOf(record, 'check', { ofCase, stopsItself }).filter(
@@ -128,7 +124,7 @@ function missedExpectations(
   schedule: Schedule,
   limits: Limits,
   stopsItself: RegExp | undefined,
-): ({ readonly judgement: Judgement } & Pick<StoredFailure, 'kind' | 'formerSignatures'>)[] {
+): { readonly judgement: Judgement; readonly kind: FailureKind }[] {
   const excess = floodIn(history, limits) ?? excessAfterHealing(history, schedule, limits)
   if (excess !== undefined)
     return [
@@ -141,10 +137,6 @@ function missedExpectations(
   return missedDeadlines(record, history, limits).map((expectation) => ({
     judgement: violation(record, expectation),
     kind: 'missed-expectation',
-    formerSignatures:
-      expectation.formerly === undefined
-        ? undefined
-        : [signatureOf(record, { ...expectation, expected: expectation.formerly })],
   }))
 }
 

@@ -22,6 +22,10 @@ export type Levels = { readonly base: number; readonly candidate: number }
 
 export type UnjudgedChange = Omit<Change, 'verdict'>
 
+type Clusters = Sides<number>['base']
+/** A side's mean, with the variance of that mean and its degrees of freedom. */
+type Estimate = Readonly<Record<'mean' | 'variance' | 'degrees', number>>
+
 export type Criterion = {
   readonly alpha: number
   /** The smallest difference that matters, given the lower of the two levels. */
@@ -43,16 +47,16 @@ export function allOf<T>({ base, candidate }: Sides<T>): T[] {
   return [...base, ...candidate].flat()
 }
 
-/** One instrument's readings. Undefined unless both sides have two clusters, and every member has a reading. */
+/** One instrument's readings, from the clusters in which every member has one. Undefined unless both sides have two. */
 export function readingsOf<Key extends keyof MemberTrial>(
   explanation: Explanation,
   key: Key,
 ): Sides<NonNullable<MemberTrial[Key]>> | undefined {
-  const readings = mapSides(explanation, (member) => member[key])
-  const isReplicated = [readings.base, readings.candidate].every(
-    (clusters) => clusters.length >= 2 && clusters.every(({ length }) => length > 0),
-  )
-  if (!isReplicated || allOf(readings).includes(undefined)) return undefined
+  const { base, candidate } = mapSides(explanation, (member) => member[key])
+  const isRead = (cluster: readonly unknown[]): boolean =>
+    cluster.length > 0 && !cluster.includes(undefined)
+  const readings = { base: base.filter(isRead), candidate: candidate.filter(isRead) }
+  if (readings.base.length < 2 || readings.candidate.length < 2) return undefined
   return readings as Sides<NonNullable<MemberTrial[Key]>>
 }
 
@@ -98,45 +102,60 @@ export function shiftOf(values: Sides<number>, criterion: Criterion): Levels | u
 }
 
 /**
- * The p-values of three t tests (Welch's, paired, and Yuen's trimmed). The null hypothesis is that the difference is at
- * most `margin`.
+ * The p-values of four t tests, whose null hypothesis is that the difference is at most `margin`. Members have roles: the seed may
+ * get nine times the pings of another. That is no noise, and two of the tests leave it out.
  */
 function pValues(
   values: Sides<number>,
   { sign, margin, varianceMin }: Readonly<Record<'sign' | 'margin' | 'varianceMin', number>>,
 ): number[] {
-  const [base, candidate] = [values.base.flat(), values.candidate.flat()]
-  const count = Math.min(base.length, candidate.length)
-  const pOf = (shift: number, variance: number, degrees: number): number => {
-    const error = Math.sqrt(Math.max(variance, varianceMin) / count)
-    return 1 - studentTWithin(Math.max(0, sign * shift - margin) / error || 0, degrees)
-  }
-  const [a, b] = [sampleVariance(base), sampleVariance(candidate)]
-  const welchDegrees = Math.floor(((count - 1) * (a + b) ** 2) / (a ** 2 + b ** 2)) || count - 1
-  // Pairing members by their index in the cluster cancels differences between roles, such as being the seed node.
-  const differences = base.slice(0, count).map((value, at) => (candidate[at] ?? 0) - value)
-  const shift = mean(candidate) - mean(base)
-  const [before, after] = [trimmed(base), trimmed(candidate)]
-  return [
-    pOf(shift, a + b, welchDegrees),
-    pOf(shift, sampleVariance(differences), count - 1),
-    // The trimmed test tolerates an outlier: perf can misname a function in one member when a JIT compiler reuses the
-    // function's address.
-    pOf(after.mean - before.mean, before.variance + after.variance, Math.max(1, count - 3)),
-  ]
+  const count = Math.min(values.base.flat().length, values.candidate.flat().length)
+  return [ofClusters, ofRoles, ofMembers, ofInnerMembers].map((estimate) => {
+    const [before, after] = [estimate(values.base), estimate(values.candidate)]
+    const variance = before.variance + after.variance
+    const spread = sum([before, after].map((one) => one.variance ** 2 / one.degrees))
+    const degrees = Math.floor(variance ** 2 / spread) || Math.min(before.degrees, after.degrees)
+    const error = Math.sqrt(Math.max(variance, varianceMin / count))
+    const excess = Math.max(0, sign * (after.mean - before.mean) - margin)
+    return 1 - studentTWithin(excess / error || 0, degrees)
+  })
 }
 
-/**
- * The mean without the lowest and the highest value. Dividing `variance` by the number of all values gives the variance
- * of that mean.
- */
-function trimmed(values: readonly number[]): { readonly mean: number; readonly variance: number } {
-  const innerValues = values.toSorted((a, b) => a - b).slice(1, -1)
-  if (innerValues.length < 2) return { mean: mean([...values]), variance: Number.POSITIVE_INFINITY }
-  const winsorized = [...innerValues, Math.min(...innerValues), Math.max(...innerValues)]
-  const pairs = (count: number): number => count * (count - 1)
-  const variance = (sampleVariance(winsorized) * pairs(values.length)) / pairs(innerValues.length)
-  return { mean: mean(innerValues), variance }
+function ofValues(values: number[]): Estimate {
+  const { length } = values
+  const variance = length > 1 ? sampleVariance(values) / length : Number.POSITIVE_INFINITY
+  return { mean: mean(values), variance, degrees: Math.max(1, length - 1) }
+}
+
+function ofClusters(clusters: Clusters): Estimate {
+  return ofValues(clusters.map((members) => mean([...members])))
+}
+
+function ofMembers(clusters: Clusters): Estimate {
+  return ofValues(clusters.flat())
+}
+
+/** Only the differences between the members with the same index count as noise. */
+function ofRoles(clusters: Clusters): Estimate {
+  const roles = (clusters[0] ?? []).map((_, at) =>
+    ofValues(clusters.flatMap((one) => one[at] ?? [])),
+  )
+  return {
+    mean: mean(clusters.flat()),
+    variance: sum(roles.map(({ variance }) => variance)) / roles.length ** 2,
+    degrees: sum(roles.map(({ degrees }) => degrees)),
+  }
+}
+
+/** Yuen's trimmed mean, which leaves out the lowest and the highest value, and so tolerates one disturbed member. */
+function ofInnerMembers(clusters: Clusters): Estimate {
+  const values = clusters.flat()
+  const inner = values.toSorted((a, b) => a - b).slice(1, -1)
+  if (inner.length < 2) return ofValues(values)
+  const winsorized = [...inner, Math.min(...inner), Math.max(...inner)]
+  const squares = sampleVariance(winsorized) * (values.length - 1)
+  const degrees = inner.length - 1
+  return { mean: mean(inner), variance: squares / (inner.length * degrees), degrees }
 }
 
 /**

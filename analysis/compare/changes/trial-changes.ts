@@ -16,6 +16,7 @@ import {
   Rates,
   readingsOf,
   roundingVariance,
+  type Sides,
   shiftOf,
   type UnjudgedChange,
 } from './shift.ts'
@@ -25,6 +26,8 @@ export const MEMORY_GROWTH = 'memory.growth'
 export const INSTRUCTIONS = 'cpu.instructions'
 /** The message type given to all datagrams when there is no decoder for the protocol. */
 export const UNTYPED = 'UDP'
+/** Of the smallest change in memory growth that is reported. */
+const SUSPECT_SHARE = 2 / 3
 
 export function trialChanges(explanation: Explanation): Change[] {
   const changes = [
@@ -113,22 +116,41 @@ function withoutTypes({ sent: { TCP, ...datagrams }, ...period }: Messages): Mes
 function growthChanges(explanation: Explanation): UnjudgedChange[] {
   const readings = readingsOf(explanation, 'memory')
   if (readings === undefined || allOf(readings).some(({ length }) => length < 8)) return []
-  const sizeBytes = Math.min(...allOf(readings).map((series) => series[0]?.[1] ?? 0))
-  const levels = shiftOf(mapSides(readings, growthPerMinute), {
-    alpha: FAMILY_ALPHA,
-    // The heap of a garbage-collected runtime grows for minutes even without a leak, so a leak must clearly exceed that
-    // normal growth.
-    threshold: (lower) => Math.max(tracedMargin('bytesPerMinute', lower), 0.02 * sizeBytes),
-  })
+  const threshold = growthThreshold(readings)
+  const levels = shiftOf(mapSides(readings, growthPerMinute), { alpha: FAMILY_ALPHA, threshold })
   if (levels === undefined) return []
   return [{ kind: 'metric', name: MEMORY_GROWTH, ...levels, unit: 'bytes', per: 'minute' }]
+}
+
+type MemorySeries = NonNullable<MemberTrial['memory']>
+
+/** The heap of a garbage-collected runtime grows for minutes even without a leak, so a leak must clearly exceed that normal growth. */
+function growthThreshold(readings: Sides<MemorySeries>): (lower: number) => number {
+  const sizeBytes = Math.min(...allOf(readings).map((series) => series[0]?.[1] ?? 0))
+  return (lower) => Math.max(tracedMargin('bytesPerMinute', lower), 0.02 * sizeBytes)
+}
+
+/**
+ * Whether longer readings might show a change in memory growth. A slow leak takes a page only every few seconds, so this averages over
+ * the members. It uses the later half of the readings, because a new process grows anyway. A side without clusters counts as steady.
+ */
+export function seemsToGrow(readings: Sides<MemorySeries>): boolean {
+  const { base, candidate } = mapSides(readings, (series) => {
+    const [fromS = 0, before = 0] = series[Math.floor(series.length / 2)] ?? []
+    const [toS = 0, after = 0] = series.at(-1) ?? []
+    return Math.max(0, (60 * (after - before)) / (toS - fromS)) || 0
+  })
+  const [lower = 0, higher = 0] = [base, candidate]
+    .map((clusters) => (clusters.length > 0 ? mean(clusters.flat()) : 0))
+    .sort((a, b) => a - b)
+  return higher - lower > SUSPECT_SHARE * growthThreshold(readings)(lower)
 }
 
 /**
  * Memory growth in bytes per minute, never negative. It is the median slope over windows a quarter as long as the
  * series, so a single jump or garbage collection does not affect it. Growth that has levelled off counts as none.
  */
-function growthPerMinute(series: NonNullable<MemberTrial['memory']>): number {
+function growthPerMinute(series: MemorySeries): number {
   if (hasLevelledOff(series.map(([atS, value]) => ({ atS, value })))) return 0
   const lag = Math.floor(series.length / 4)
   const slopes = series.slice(lag).map(([atS, bytes], at) => {

@@ -34,7 +34,7 @@ export function distributionCharts({ base, candidate }: RttHistograms, tail?: Ta
 }
 
 function mergedHistogram(runs: readonly RunHistogram[]): Histogram {
-  return mergeHistograms(runs.map(({ encoded }) => encoded)).histogram
+  return mergeHistograms(runs.map(({ encoded }) => encoded))
 }
 
 function cumulativeChart(curves: readonly [Curve, Curve]): Chart {

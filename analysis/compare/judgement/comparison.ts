@@ -1,6 +1,6 @@
 /**
- * The verdict of a comparison, which scripts read: `settle` gives it from the statistics, the failed runs and the gaps in
- * the evidence. `decide-comparison.ts` adds the answer, the mark and the exit codes.
+ * The verdict on the primary metrics: `settle` gives it from the statistics, the failed runs and the gaps in the evidence.
+ * `decide-comparison.ts` adds the other rows and the findings, and its answer replaces this verdict in the result.
  */
 import {
   blamedSide,
@@ -10,7 +10,7 @@ import {
 } from '../../judgement/failures/failed-runs.ts'
 import { failureName } from '../../judgement/failures/run-failures.ts'
 import type { ComparisonEvidence } from '../../judgement/findings/assess-sides.ts'
-import type { Change, Comparison, Section, Side, SideFinding } from '../../records/comparison.ts'
+import type { Change, Comparison, Side, SideFinding } from '../../records/comparison.ts'
 import { type Evidence, evidenceFor, usableRun } from '../../records/evidence.ts'
 import type { FailedRun } from '../../records/failures.ts'
 import { countsForVerdict } from '../metrics/compare-sides.ts'
@@ -68,6 +68,11 @@ export function isCostAlone({ cost, sections, options }: Comparison): boolean {
   return cost !== undefined && sections === undefined && options.primary.length === 0
 }
 
+/** Whether neither side has a reply of its own to time, and CPU use is judged in place of the RTT. */
+export function isJudgedWithoutRtt({ rttPreventedBy, options }: Comparison): boolean {
+  return rttPreventedBy === 'program' && options.primary.includes('cpu.perAgent')
+}
+
 /** The released form of the findings. Reports quote it, and nothing judges it. */
 function flawsOf(findings: readonly SideFinding[]): NonNullable<Comparison['flaws']> {
   return findings.map(({ code, ...rest }) => ({ kind: code, ...rest }))
@@ -122,21 +127,21 @@ function changeOf(counts: FailureCounts, side: 'base' | 'candidate'): Change {
 /** What a comparison of runs needs: a usable run of each side, and values for the metrics that decide its verdict. */
 export function evidenceOfRuns(
   sides: Readonly<Record<'base' | 'candidate', Side>>,
-  { metrics, options, sections }: Comparison,
+  comparison: Comparison,
 ): Evidence[] {
+  const { metrics, options, sections } = comparison
   const usable = (['base', 'candidate'] as const).map((side) =>
     usableRun(sides[side].runs.length, `the ${side}`),
   )
-  if (sections !== undefined) return [...usable, ...sectionEvidence(sections)]
-  const values = metrics
-    .filter((metric) => countsForVerdict(metric, options))
-    .map(({ title, change }) => evidenceFor(`${title} on both sides`, change !== null))
-  return [...usable, ...values]
-}
-
-/** A subject without updates has no such section to show. The cost section lists its own evidence. */
-function sectionEvidence(sections: readonly Section[]): Evidence[] {
-  return sections
-    .filter(({ name, isInapplicable }) => name !== 'cost' && !isInapplicable)
+  const needsRtt = !isJudgedWithoutRtt(comparison)
+  // The cost section lists its own evidence.
+  const ofSections = sections
+    ?.filter(({ name, isInapplicable }) => name !== 'cost' && !isInapplicable)
+    .filter(({ name }) => needsRtt || name !== 'round-trips')
     .map(({ name, verdict }) => evidenceFor(`the ${name} section`, verdict !== 'unmeasured'))
+  const ofMetrics = metrics
+    .filter((metric) => countsForVerdict(metric, options))
+    .filter(({ metric }) => needsRtt || !metric.startsWith('rtt.'))
+    .map(({ title, change }) => evidenceFor(`${title} on both sides`, change !== null))
+  return [...usable, ...(ofSections ?? ofMetrics)]
 }

@@ -1,7 +1,4 @@
-/**
- * What the counted runs add to a plain comparison. Its verdict is about the primary metrics, so this stage has only changes
- * and findings: a regression fails `any-regression`, and counting that is undecided or impossible changes no exit code.
- */
+/** What the counted runs add to a plain comparison: their changes and their findings. */
 
 import { cellsOf, leadingCell } from '../../cost/judgement/cost-cells.ts'
 import { sizedClause } from '../../cost/judgement/describe-change.ts'
@@ -10,9 +7,12 @@ import { concludeCost, type Measured } from '../../cost/judgement/judge-cost.ts'
 import { costMetricId } from '../../cost/metrics/cost-metrics.ts'
 import { costRow } from '../../cost/report/cost-row.ts'
 import { failuresText } from '../../judgement/failures/failed-runs.ts'
+import type { ComparisonEvidence } from '../../judgement/findings/assess-sides.ts'
+import { when } from '../../metrics/record-warnings.ts'
 import type { Change, Comparison, SideFinding } from '../../records/comparison.ts'
 import type { ChangedFunction, Cost, CostMeasurement } from '../../records/cost.ts'
-import { denying } from '../../records/findings/finding.ts'
+import type { Failures } from '../../records/failures.ts'
+import { denying, effectOf } from '../../records/findings/finding.ts'
 import { type Settled, settle } from './comparison.ts'
 import type { StageResult } from './decide-comparison.ts'
 import { changeOfRow } from './rows.ts'
@@ -44,25 +44,42 @@ export function countedStage(counted: Counted, margin: number): CountedStage {
   const settled = settle<Settled>({ verdict: ofValues }, evidence)
   const { verdict, failures } = settled
   const changes = [...(settled.changes ?? []), ...countedChanges(cost, verdict)]
-  const ofFailures = failures && `in the counted runs, ${failuresText(failures)}`
   if (verdict === 'regression') {
     const worst = failures?.blamed === 'candidate' ? undefined : leadingCell(cost, verdict)
-    const message = worst ? sizedClause(cost, worst) : (ofFailures ?? '')
+    const message = worst ? sizedClause(cost, worst) : countedFailuresText(failures)
     const finding: SideFinding = { code: 'cost-regression', message, advice: null }
     return { cost, verdict, changes, findings: [finding] }
   }
-  const findings: SideFinding[] = [
-    ...(evidence.findings ?? []).map(({ isUnmeasured: _, ...finding }) => finding),
-    ...denying(counted.warnings, 'compare'),
+  const findings = [
+    ...findingsOfCounts(counted, evidence, failures),
     ...unreachedFindings(withoutTimedCode(cost)),
   ]
-  if (ofFailures) findings.unshift({ code: 'failed-runs', message: ofFailures, advice: null })
-  if (verdict === 'inconclusive' && findings.length === 0) {
-    const reason = settled.reason ?? 'the counted runs differ too much'
-    const message = `a higher cost is not ruled out: ${reason}`
-    findings.push({ code: 'cost-undecided', message, advice: 'Add --cost to count for longer.' })
+  if (verdict === 'inconclusive' && findings.every(({ code }) => effectOf(code) === 'none')) {
+    const missing = evidence.required?.find(({ isPresent }) => !isPresent)
+    const gap = settled.reason ?? (missing && `the counts lack ${missing.name}`)
+    const message = `a higher cost is not ruled out: ${gap ?? 'the counted runs differ too much'}`
+    const code =
+      gap === undefined || failures?.blamed === 'base' ? 'cost-undecided' : 'stopped-early'
+    findings.push({ code, message, advice: 'Add --cost to count for longer.' })
   }
   return { cost, verdict, changes, findings }
+}
+
+/** What the counted runs have shown beside their values. It leaves the verdict on the timings as it is. */
+export function findingsOfCounts(
+  { warnings }: Counted,
+  { findings = [] }: ComparisonEvidence,
+  failures: Failures | undefined,
+): SideFinding[] {
+  return [
+    ...when(!!failures?.candidate.failed, 'failed-runs', countedFailuresText(failures), null),
+    ...findings.map(({ isUnmeasured: _, ...finding }) => finding),
+    ...denying(warnings, 'compare'),
+  ]
+}
+
+function countedFailuresText(failures: Failures | undefined): string {
+  return failures ? `in the counted runs, ${failuresText(failures)}` : ''
 }
 
 /** The leading change comes first. A saving is not established while the verdict is open, because less work may explain it. */

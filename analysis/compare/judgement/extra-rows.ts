@@ -4,11 +4,16 @@ import type { Explanation } from '../../records/explanation.ts'
 import type { PairedRuns } from '../tail/slow-shares.ts'
 import { tailRows } from '../tail/tail-row.ts'
 import { otherRequestRows } from './other-requests.ts'
+import { replyRows } from './replies.ts'
 
 export function extraRowsOf(
   runs: PairedRuns,
   options: CompareOptions,
   trials?: Explanation,
 ): Row[] {
-  return [...tailRows(runs, options, trials), ...otherRequestRows(runs, options)]
+  return [
+    ...replyRows(runs),
+    ...tailRows(runs, options, trials),
+    ...otherRequestRows(runs, options),
+  ]
 }

@@ -21,5 +21,7 @@ export function ruleOnStored(comparison: Comparison): Ruling {
 function formerEvidence({ verdict, metrics = [], cost }: Comparison): Evidence[] {
   const compared = metrics.filter(({ role, change }) => role === 'primary' && change !== null)
   const count = compared.length + (cost?.phases.length ?? 0)
-  return verdict === 'inconclusive' ? [] : [evidenceFor('a metric that both sides have', count)]
+  return verdict === 'inconclusive' && count === 0
+    ? []
+    : [evidenceFor('a metric that both sides have', count)]
 }

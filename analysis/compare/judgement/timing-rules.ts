@@ -23,25 +23,14 @@ export function looksWorse(row: Row): boolean {
 }
 
 /**
- * Whether an open verdict still rules out a regression. Either each decisive metric is open only between equivalence and an
- * improvement, or it shows no change and stays below `bound`. Runs that were not interleaved cannot show this, because the
- * machine may have become faster between them.
+ * Whether an open verdict still rules out a regression, because each decisive metric is open only between equivalence and an
+ * improvement. Runs that were not interleaved cannot show this, because the machine may have become faster between them.
  */
-export function rulesOutRegression(comparison: Comparison, bound?: number): boolean {
+export function rulesOutRegression(comparison: Comparison): boolean {
   const { verdict, reason, failures, sections, metrics = [], options } = comparison
   if (verdict !== 'inconclusive' || reason || failures || sections) return false
   const { evidence = [], flaws = [] } = comparison
   if (evidence.some((one) => !one.isPresent) || flaws.some((one) => one.isUnmeasured)) return false
-  const isBounded = (metric: MetricComparison): boolean =>
-    bound !== undefined &&
-    metric.scale === 'ratio' &&
-    leaningOf(metric) !== 'worse' &&
-    !hintsAtRegression(metric) &&
-    isNotWorse({ ...metric, margin: bound })
   const decisive = metrics.filter((metric) => countsForVerdict(metric, options))
-  return (
-    decisive.length > 0 &&
-    options.design === 'interleaved' &&
-    decisive.every((metric) => isNotWorse(metric) || isBounded(metric))
-  )
+  return decisive.length > 0 && options.design === 'interleaved' && decisive.every(isNotWorse)
 }

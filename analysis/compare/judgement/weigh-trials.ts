@@ -36,7 +36,7 @@ export function weighedChanges(comparison: Comparison): Change[] {
 }
 
 /** A time that only looks worse is no regression, but neither does it excuse anything. */
-export function changeOfTime(comparison: Comparison): 'better' | 'worse' | 'unchanged' {
+function changeOfTime(comparison: Comparison): 'better' | 'worse' | 'unchanged' {
   const rows = rowsOf(comparison)
   const times = rows.filter(({ id }) => TIMES.includes(id))
   const all = [...times, ...rows.filter(({ id }) => TAILS.includes(id))]

@@ -2,33 +2,44 @@
  * A comparison that is about the RTT, and whose runs have none. CPU use is then judged in its place. The verdict stays open
  * unless that has regressed, and a gate fails if the machine is to blame: on another machine it might have found a regression.
  */
-import { findingOf } from '../../judgement/findings/assess-run.ts'
-import type { Answer, Comparison, MetricComparison, SideFinding } from '../../records/comparison.ts'
+import { assessRun } from '../../judgement/findings/assess-run.ts'
+import type { Comparison, MetricComparison, SideFinding } from '../../records/comparison.ts'
 import { type Evidence, evidenceFor } from '../../records/evidence.ts'
 import type { Finding } from '../../records/findings/finding.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { isNotWorse } from '../metrics/leaning.ts'
 import type { PairedRuns } from '../tail/slow-shares.ts'
 import { CPU_METRIC } from './rows.ts'
 
 export const UNTIMED = 'no round trip could be timed'
 
+/** No RTT was found, or only that of a transport. */
+const UNTIMED_KINDS = ['rtt-unmeasured', 'probe-unproven'] as const
+
 type Obstacle = Comparison['rttPreventedBy']
 
-/** One untimed side is enough to blame the machine. If the program is to blame on one side only, the commit may have broken its probes. */
+/** One untimed side is enough to blame the machine. The program is to blame only if neither side has a reply of its own. */
 export function rttPreventedBy(runs: PairedRuns, primary: readonly string[]): Obstacle {
   if (!primary.some((id) => id.startsWith('rtt.'))) return undefined
   const sides = [runs.base, runs.candidate]
   if (sides.some((side) => holdsForMost(side, isUncaptured))) return 'machine'
-  return sides.every((side) => holdsForMost(side, lacksRtt)) ? 'program' : undefined
+  return sides.every((side) => holdsForMost(side, hasNoReply)) ? 'program' : undefined
 }
 
 function holdsForMost(runs: readonly RunRecord[], holds: (run: RunRecord) => boolean): boolean {
   return 2 * runs.filter(holds).length > runs.length
 }
 
+function reasonIn(record: RunRecord): Finding | undefined {
+  return assessRun(record, UNTIMED_KINDS)[0]
+}
+
 function lacksRtt(record: RunRecord): boolean {
-  return findingOf(record, 'rtt-unmeasured') !== undefined
+  return reasonIn(record) !== undefined
+}
+
+/** Members that send only one-way messages, or for which only a transport answers. Requests without an RTT do not count. */
+function hasNoReply(record: RunRecord): boolean {
+  return lacksRtt(record) && record.outcomes === undefined
 }
 
 function isUncaptured(record: RunRecord): boolean {
@@ -45,8 +56,8 @@ export function withOneRttFinding(
   findings: readonly SideFinding[],
   runs: PairedRuns,
 ): readonly SideFinding[] {
-  const others = findings.filter(({ code }) => code !== 'rtt-unmeasured')
-  const [reason] = runs.candidate.flatMap((record) => findingOf(record, 'rtt-unmeasured') ?? [])
+  const others = findings.filter(({ code }) => !UNTIMED_KINDS.some((kind) => kind === code))
+  const [reason] = runs.candidate.flatMap((record) => reasonIn(record) ?? [])
   if (reason === undefined || findings.length - others.length < 2) return findings
   const { message, advice } = reason
   return [{ code: 'rtt-unmeasured', message, advice, isUnmeasured: true }, ...others]
@@ -63,15 +74,4 @@ export function standIn(comparison: Comparison): MetricComparison | undefined {
   const { rttPreventedBy, metrics, sections } = comparison
   if (rttPreventedBy === undefined || sections !== undefined) return undefined
   return metrics.find(({ metric, role }) => metric === CPU_METRIC && role === 'primary')
-}
-
-/** The answer for a program that has no RTT on any machine. Undefined if its CPU use is open too, or anything else is missing. */
-export function answerWithoutRtt(comparison: Comparison): Answer | undefined {
-  const { rttPreventedBy, failures, reason, flaws = [], options } = comparison
-  const cpu = standIn(comparison)
-  if (rttPreventedBy !== 'program' || cpu === undefined || failures || reason) return undefined
-  if (flaws.some(({ kind, isUnmeasured }) => isUnmeasured && kind !== 'rtt-unmeasured'))
-    return undefined
-  if (cpu.verdict === 'improvement') return 'improvement'
-  return options.design === 'interleaved' && isNotWorse(cpu) ? 'no-regression' : undefined
 }

@@ -16,12 +16,12 @@ const INTERVAL_ERRORS = 3.92
  * The standard deviation of a block's log ratio that more samples do not reduce, because it belongs to the members' start.
  * To check: `npm run bench -- compare --subject fixed` prints the scatter of the blocks.
  */
-export const BETWEEN_STARTS = 0.02
+const BETWEEN_STARTS = 0.02
 /** At least this many blocks get the full weight, so that a single low-noise block cannot determine the result. */
 const FULL_BLOCKS_MIN = 4
 
 /** The relative standard error of the run's median RTT. Undefined with too few samples. */
-export function medianErrorOf({ rtt }: RunRecord): number | undefined {
+function medianErrorOf({ rtt }: RunRecord): number | undefined {
   const [low = 0, high = 0] = rtt?.intervals.p50 ?? []
   return low > 0 ? Math.log(high / low) / INTERVAL_ERRORS : undefined
 }

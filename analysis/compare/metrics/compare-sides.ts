@@ -30,6 +30,7 @@ import { comparisonWarnings } from './comparison-warnings.ts'
 import { judge, type MetricEstimate, type TestedMetric } from './judge.ts'
 import { judgeEstimates, type OtherEvidence } from './judge-metric.ts'
 import { leaningOf } from './leaning.ts'
+import { isLargeChange } from './sequential.ts'
 import { isSuite, runsNeeded, SUITE_ALPHA } from './series-rules.ts'
 
 export function compareSides(
@@ -72,6 +73,14 @@ export function countsForVerdict(metric: MetricComparison, { bounded }: CompareO
   if (metric.role !== 'primary') return false
   if (metric.verdict !== 'inconclusive' || !bounded?.includes(metric.metric)) return true
   return leaningOf(metric) === 'worse' && Math.abs(metric.change ?? 0) >= metric.margin
+}
+
+export function hasLargeChange(
+  metric: Pick<MetricComparison, 'role' | 'scale' | 'blocks'>,
+): boolean {
+  const { role, scale, blocks } = metric
+  const logRatios = blocks.map(({ change }) => Math.log1p(change))
+  return role === 'primary' && scale === 'ratio' && isLargeChange(logRatios)
 }
 
 /**
@@ -133,6 +142,7 @@ function testEffect(
           tests,
           countMin: runsNeeded(quantity),
           isPrimary: role === 'primary',
+          isLarge: !!options.sequential && hasLargeChange({ role, scale: transform.scale, blocks }),
         })
   const estimate: MetricEstimate = {
     metric: quantity.id,

@@ -206,7 +206,8 @@ function normalized({ options, metrics }: ComparisonInput): Finding[] {
 
 type Value = Circumstances[string]
 
-const MACHINE_KEYS = ['host', 'cpuModel', 'cores', 'memoryGiB', 'platform', 'arch']
+/** These change the speed. The host and its memory differ between equal CI runners, and the cores may be what is compared. */
+const MACHINE_KEYS = ['cpuModel', 'platform', 'arch']
 
 /** Warns about conditions that differ between the sides or within one side, since either can distort the result. */
 function differingConditions({ base, candidate, options }: ComparisonInput): Finding[] {

@@ -36,6 +36,8 @@ export type Criteria = {
   readonly countMin?: number
   /** Among the many other metrics, an interval alone would too often lie beyond the margin by chance. */
   readonly isPrimary?: boolean
+  /** A sequential comparison has seen a change that needs no more blocks. */
+  readonly isLarge?: boolean
 }
 
 export type Judgement = {
@@ -50,19 +52,20 @@ export type TestedMetric = { readonly estimate: MetricEstimate; readonly judgeme
 /** `p` is already adjusted for the other metrics. */
 export function judge(effect: Effect, p: number | null, criteria: Criteria): Judgement {
   const { count, estimate, interval } = effect
-  const { margin, alpha, better, countMin = BLOCKS_MIN } = criteria
+  const { margin, alpha, better, isLarge = false, countMin = BLOCKS_MIN } = criteria
   const undecided = (reason: string): Judgement => ({
     verdict: 'inconclusive',
     reason,
     blocksToDecide: blocksToDecide(effect, criteria),
   })
-  if (count < countMin) return undecided(`only ${count} of the ${countMin} runs needed per side`)
+  if (count < countMin && !isLarge)
+    return undecided(`only ${count} of the ${countMin} runs needed per side`)
   if (interval === null || p === null)
     return undecided('the number of probes behind these rates is unknown')
   const [low, high] = interval
   const excludesZero = low > 0 || high < 0
   const reachesMargin = Math.abs(estimate) >= margin
-  const isEstablished = excludesZero && (p <= alpha || isClearBySize(effect, criteria))
+  const isEstablished = excludesZero && (p <= alpha || isLarge || isClearBySize(effect, criteria))
   const verdict = verdictOf({ change: estimate, interval, margin, isEstablished, better })
   if (verdict !== 'inconclusive') return { verdict, reason: null, blocksToDecide: null }
   if (!excludesZero)

@@ -5,8 +5,10 @@
  * (1977); C. Jennison and B. W. Turnbull, *Interim analyses: the repeated confidence interval approach*, JRSS B 51
  * (1989).
  */
+import { MARGINS } from '../../judgement/margins.ts'
 import { seededRandom } from '../../statistics/seeded-random.ts'
 import { studentTQuantile } from '../../statistics/student-t.ts'
+import { weightedMean } from '../../statistics/weighted-mean.ts'
 import { ALPHA } from './compare-metric.ts'
 
 export type SequentialDesign = {
@@ -21,6 +23,11 @@ export type SequentialDesign = {
  * With two primary metrics, it shows only a change whose whole interval lies beyond the margin.
  */
 export const FIRST_LOOK = 8
+/**
+ * A change that is so large needs no planned look: from this many blocks on, it is established if its interval at this level lies
+ * wholly beyond the bound. Blocks that run at once share the machine's state, so the usual margin would give false claims.
+ */
+export const LARGE_CHANGE = { blocks: 4, alpha: 0.001, bound: Math.log1p(MARGINS.timingBound) }
 /**
  * The minimum ratio between the block counts of consecutive looks. More frequent looks would lower the significance
  * level of each and save little time.
@@ -57,7 +64,18 @@ export function sequentialDesign(
   return { looks, alpha: looks.length === 1 ? ALPHA : levelFor(looks) }
 }
 
-/** Pocock's tables assume a known variance and equal groups, so the level comes from a seeded simulation of t tests. */
+/** Each value is the logarithm of one block's ratio. */
+export function isLargeChange(logRatios: readonly number[]): boolean {
+  if (logRatios.length < LARGE_CHANGE.blocks) return false
+  const { mean, error, degrees } = weightedMean(logRatios)
+  const reach = studentTQuantile(1 - LARGE_CHANGE.alpha, degrees) * error
+  return Math.abs(mean) - reach > LARGE_CHANGE.bound
+}
+
+/**
+ * Pocock's tables assume a known variance and equal groups, so the level comes from a seeded simulation of t tests. The looks share
+ * what a large change leaves of the error rate.
+ */
 function levelFor(looks: readonly number[]): number {
   const random = seededRandom(1)
   const paths = Array.from({ length: PATHS }, () => tStatistics(looks, random))
@@ -68,7 +86,7 @@ function levelFor(looks: readonly number[]): number {
     const falseClaims = paths.filter((path) =>
       path.some((t, look) => t > (limits[look] ?? 0)),
     ).length
-    if (falseClaims <= ALPHA * PATHS) low = level
+    if (falseClaims <= (ALPHA - LARGE_CHANGE.alpha) * PATHS) low = level
     else high = level
   }
   return Math.floor(low * 1e4) / 1e4

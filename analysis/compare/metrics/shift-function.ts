@@ -33,11 +33,7 @@ export type ShiftPoint = {
   readonly quantile: number
   readonly baseS: number
   readonly candidateS: number
-  /** Candidate − base. */
-  readonly differenceS: number
-  /** The 95 % confidence band of the difference; null with too few runs. */
-  readonly band: readonly [number, number] | null
-  /** The relative change: candidate ÷ base − 1. `changeBand` is its 95 % confidence band. */
+  /** The relative change: candidate ÷ base − 1. `changeBand` is its 95 % confidence band, or null with too few runs. */
   readonly change: number
   readonly changeBand: readonly [number, number] | null
 }
@@ -49,10 +45,8 @@ export type ShiftFunction = {
    */
   readonly points: readonly ShiftPoint[]
   readonly paired: boolean
-  /** Number of runs per side. */
+  /** Number of runs per side, without those whose histogram is unreadable. */
   readonly runs: { readonly base: number; readonly candidate: number }
-  /** Errors for unreadable histograms, which are excluded. */
-  readonly problems: readonly string[]
 }
 
 export type ShiftOptions = {
@@ -77,7 +71,7 @@ export function shiftFunction(
   { seed, resamples = RESAMPLES }: ShiftOptions,
 ): ShiftFunction {
   const encodings = [...base, ...candidate].map(({ encoded }) => encoded)
-  const { runs, firstCell, problems } = decodeToGrid(encodings)
+  const { runs, firstCell } = decodeToGrid(encodings)
   const readable = (histograms: readonly RunHistogram[], offset: number) =>
     histograms.flatMap(({ block }, index): Run[] => {
       const counts = runs[offset + index]
@@ -104,11 +98,6 @@ export function shiftFunction(
     points: pointsOf(quantiles, [measure(bases), measure(candidates)], resampled, tail),
     paired: pairs !== undefined,
     runs: { base: bases.length, candidate: candidates.length },
-    problems: problems.map(({ index, reason }) => {
-      const isBase = index < base.length
-      const runIndex = isBase ? index : index - base.length
-      return `histogram ${runIndex + 1} of the ${isBase ? 'base' : 'candidate'}: ${reason}`
-    }),
   }
 }
 
@@ -125,18 +114,14 @@ function pointsOf(
 ): ShiftPoint[] {
   return quantiles.map((quantile, order) => {
     const [baseS, candidateS] = [before[order] ?? 0, after[order] ?? 0]
-    const bandOf = (change: (base: number, candidate: number) => number): ShiftPoint['band'] => {
-      const values = resampled.map(([b, c]) => change(b[order] ?? 0, c[order] ?? 0))
-      return values.length === 0 ? null : [quantileOf(values, tail), quantileOf(values, 1 - tail)]
-    }
+    const changes = resampled.map(([b, c]) => (c[order] ?? 0) / (b[order] ?? 0) - 1)
     return {
       quantile,
       baseS,
       candidateS,
-      differenceS: candidateS - baseS,
-      band: bandOf((base, candidate) => candidate - base),
       change: candidateS / baseS - 1,
-      changeBand: bandOf((base, candidate) => candidate / base - 1),
+      changeBand:
+        changes.length === 0 ? null : [quantileOf(changes, tail), quantileOf(changes, 1 - tail)],
     }
   })
 }

@@ -1,6 +1,6 @@
 /**
  * A comparison as JUnit XML: a test case for the verdict, and one for each section, cost or primary metric behind it.
- * An inconclusive verdict is an error, so that CI does not show it as a success.
+ * It has a failure or an error exactly if `--fail-on regression` fails. An inconclusive answer is skipped, and so no success.
  */
 
 import { cellsOf } from '../../cost/judgement/cost-cells.ts'
@@ -18,12 +18,15 @@ type Element = 'failure' | 'error' | 'skipped' | undefined
 const SUITE = 'swimbench.compare'
 
 export function comparisonJunit(comparison: Comparison): string {
-  const { mark, sentence } = decisionOf(comparison)
-  const ofVerdict = { good: undefined, attention: 'error', bad: 'failure' } as const
-  const cases = [
-    { name: 'verdict', element: ofVerdict[mark], message: sentence },
-    ...partsOf(comparison),
-  ]
+  const { mark, answer, sentence } = decisionOf(comparison)
+  const ofOpen = answer === 'inconclusive' ? 'skipped' : 'error'
+  const ofVerdict = { good: undefined, attention: ofOpen, bad: 'failure' } as const
+  // A part that is worse is no failure if the answer does not blame the commit for it.
+  const parts = partsOf(comparison).map(
+    (one): TestCase =>
+      one.element === 'failure' && mark !== 'bad' ? { ...one, element: 'skipped' } : one,
+  )
+  const cases = [{ name: 'verdict', element: ofVerdict[mark], message: sentence }, ...parts]
   const count = (element: Element): number => cases.filter((one) => one.element === element).length
   const totals = html`tests="${cases.length}" failures="${count('failure')}" errors="${count('error')}"`
   return asXml(html`<?xml version="1.0" encoding="UTF-8"?>

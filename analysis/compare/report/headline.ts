@@ -8,7 +8,7 @@ import {
 } from '../../cost/report/cost-text.ts'
 import { reachingCommand } from '../../cost/report/reaching-command.ts'
 import { presentOf } from '../../documents/document.ts'
-import { plural } from '../../formatting/format.ts'
+import { formatPercent, plural } from '../../formatting/format.ts'
 import { boundClause, changeClause, marginText } from '../../formatting/metric-text.ts'
 import { candidateExitsAtStart, failureSentences } from '../../judgement/failures/failed-runs.ts'
 import type { Answer, Comparison, MetricComparison } from '../../records/comparison.ts'
@@ -37,14 +37,16 @@ const STEPS_BY_FINDING: Readonly<Record<string, string>> = {
   'cost-undecided': 'try --cost with more --blocks',
   'less-work': 'check that the commit means to do less',
 }
+/** With these findings, the counts neither show nor rule out a regression. */
+const OPEN_COUNTS = ['cost-undecided', 'less-work', 'cost-opposite', 'stopped-early']
 const NO_RESULT: Statement = { result: '', details: [] }
 
 const STATEMENTS: Readonly<Record<Answer, (comparison: Comparison) => Statement>> = {
   regression,
   improvement,
   'no-regression': noRegression,
-  'not-measured': () => NO_RESULT,
-  inconclusive,
+  'not-measured': withoutAnswer,
+  inconclusive: withoutAnswer,
 }
 
 export function statementOf(comparison: Comparison, answer: Answer): Statement {
@@ -53,24 +55,33 @@ export function statementOf(comparison: Comparison, answer: Answer): Statement {
   const main = withFailures(untimed ?? STATEMENTS[answer](comparison), comparison, answer)
   // The reason for a missing RTT is then a warning, which has room for its remedy.
   const [caveat] = caveatsOf(comparison).filter(({ code }) => !untimed || code !== 'rtt-unmeasured')
-  if (caveat === undefined || (answer === 'regression' && main.result !== '')) return main
+  // If both sides keep failing, that is why anything else is missing.
+  const isExplained = answer === 'regression' || comparison.failures?.blamed === 'both'
+  if (caveat === undefined || (isExplained && main.result !== '')) return main
   const { message, advice, code } = caveat
   const nextStep = advice ? undefined : (stepAfterFinding(code, comparison) ?? main.nextStep)
-  const ofAdvice = advice ? [advice] : []
-  // Without an answer, the caveat comes first, because it is the likely reason.
-  if (main.result === '' || answer === 'inconclusive')
-    return { result: message, nextStep, details: [...ofAdvice, main.result, ...main.details] }
-  return {
-    result: `${main.result}, but ${message}`,
-    nextStep,
-    details: [...ofAdvice, ...main.details],
-  }
+  // The caveat is the reason for the answer, so it comes first.
+  return { result: message, nextStep, details: [advice ?? '', main.result, ...main.details] }
+}
+
+/** What the runs showed. It follows the caveat or the failure that stands in the way of a ✓. */
+function withoutAnswer(comparison: Comparison): Statement {
+  const { verdict, reason, flaws = [], extraRows = [] } = comparison
+  const has = (...kinds: string[]): boolean => flaws.some(({ kind }) => kinds.includes(kind))
+  if (has('shared-file') || (has('cost-unreached') && reason === undefined)) return NO_RESULT
+  const isOpen = verdict === 'inconclusive' || has(...OPEN_COUNTS) || extraRows.some(looksWorse)
+  if (isOpen) return inconclusive(comparison)
+  return verdict === 'improvement' ? improvement(comparison) : noRegression(comparison)
+}
+
+function sharedOneFile({ flaws = [] }: Comparison): boolean {
+  return flaws.some(({ kind }) => kind === 'shared-file')
 }
 
 /** Says what was judged in place of the RTT. A regression names its own row. */
 function withoutRtt(comparison: Comparison, answer: Answer): Statement | undefined {
   const { rttPreventedBy, sections } = comparison
-  if (!rttPreventedBy || sections || answer === 'regression' || answer === 'not-measured')
+  if (!rttPreventedBy || sections || answer === 'regression' || sharedOneFile(comparison))
     return undefined
   const cpu = standIn(comparison)
   if (cpu === undefined) return { result: UNTIMED, details: [] }
@@ -88,7 +99,7 @@ function stepAfterFinding(code: string, { cost }: Comparison): string | undefine
 /** Failed runs lead, except beside a regression that is not theirs. The sections of `--all` state their own. */
 function withFailures(main: Statement, comparison: Comparison, answer: Answer): Statement {
   const { failures, sections, verdict, reason } = comparison
-  if (failures === undefined || answer === 'not-measured') return main
+  if (failures === undefined || sharedOneFile(comparison)) return main
   if (sections && verdict === 'regression') return main
   const [result = '', ...details] = failureSentences(failures)
   if (answer === 'regression' && failures.blamed !== 'candidate')
@@ -189,7 +200,24 @@ function improvement(comparison: Comparison): Statement {
   const cause = causeOf(best, comparison)
   const result = withMedian(best, rows)
   const ofCause = cause && 'kind' in cause ? `, and ${savingClause(cause)}` : ''
-  return { result: result + ofCause, details: [] }
+  return { result: result + ofCause, details: unjudgedTail(comparison) }
+}
+
+/** A large gain ends the timing before the runs have a p99, and slow probers never have one. */
+function unjudgedTail({ options: { bounded = [] }, metrics }: Comparison): string[] {
+  const has = (id: string): boolean => metrics.some(({ metric }) => metric === id)
+  const isMissing = bounded.includes('rtt.p99') && has('rtt.p50') && !has('rtt.p99')
+  return isMissing ? ['RTT p99 was not judged, because each run had too few samples for it'] : []
+}
+
+/** Timing ends once a regression is ruled out, or with its budget, which may leave a gain open. */
+function possibleGains(comparison: Comparison): string[] {
+  if (comparison.options.sequential === undefined) return []
+  return decisiveMetrics(comparison).flatMap(({ interval, margin, better, scale }) => {
+    const gain = -(interval?.[0] ?? 0)
+    const isOpen = better === 'lower' && scale === 'ratio' && gain > margin
+    return isOpen ? `A gain of up to ${formatPercent(gain)} is still possible` : []
+  })
 }
 
 function noRegression(comparison: Comparison): Statement {
@@ -199,7 +227,7 @@ function noRegression(comparison: Comparison): Statement {
     metric.interval ? boundClause(metric, metric.interval) : changeClause(metric),
   )
   const result = presentOf([cost && sameCostClause(cost), ...bounds]).join(', and ')
-  return seriesStatement(comparison) ?? { result, details: [] }
+  return seriesStatement(comparison) ?? { result, details: possibleGains(comparison) }
 }
 
 /** More runs cannot find a change between two sides that are one program. Runs that are missing keep their advice. */
@@ -211,8 +239,8 @@ function inconclusive(comparison: Comparison): Statement {
 }
 
 function openQuestion(comparison: Comparison): Statement {
-  const { sections, cost, verdict, reason, extraRows = [], timingBound } = comparison
-  if (verdict !== 'inconclusive' || rulesOutRegression(comparison, timingBound)) {
+  const { sections, cost, verdict, reason, extraRows = [] } = comparison
+  if (verdict !== 'inconclusive' || rulesOutRegression(comparison)) {
     const row = extraRows.find(looksWorse)
     if (row)
       return { result: row.clause, nextStep: 'measure again, with a larger --budget', details: [] }
@@ -257,7 +285,7 @@ function openTimings(comparison: Comparison): Statement {
   return { result: clauses.join(', and '), nextStep: stepToDecide(open, comparison), details: [] }
 }
 
-export function shortfallClause({ metrics, cost }: Comparison, reason: string): string {
+function shortfallClause({ metrics, cost }: Comparison, reason: string): string {
   const measured = metrics.filter(({ change }) => change !== null)
   const lacksMetrics = measured.length > 0 && measured.every(({ role }) => role !== 'primary')
   const isUntimed = metrics.length === 0 && cost !== undefined

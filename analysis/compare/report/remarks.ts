@@ -14,7 +14,6 @@ import {
 } from '../../documents/document.ts'
 import { asideWithAdvice, splitGrants } from '../../documents/notes.ts'
 import { candidateExitsAtStart } from '../../judgement/failures/failed-runs.ts'
-import { EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
 import { assumptionsText } from '../../metrics/latency/rtt-assumptions.ts'
 import type { Comparison, ComparisonDecision } from '../../records/comparison.ts'
 import { CAPTURE_KINDS } from '../../records/findings/capture-kinds.ts'
@@ -28,8 +27,8 @@ import { lowerRttText, scopeOf, workloadText } from './scope.ts'
 type Remarks = { readonly summary: readonly Block[]; readonly details: Part | undefined }
 
 export function remarksOf(comparison: Comparison, decision: ComparisonDecision): Remarks {
-  const { mark, answer = comparison.verdict, sentence, details = [] } = decision
-  const { warnings: stored, isAckedEarly, cost, failures } = comparison
+  const { mark, sentence, details = [] } = decision
+  const { warnings: stored, failures } = comparison
   const caveats = caveatsOf(comparison)
   const isInHeadline = ({ code, message }: Finding): boolean =>
     (code === 'too-few-runs' && fewRunsStatement(comparison) !== undefined) ||
@@ -58,7 +57,7 @@ export function remarksOf(comparison: Comparison, decision: ComparisonDecision):
     const display = displayOf(finding)
     // The intervals allow for a busy machine, and starved runs were repeated. So it matters only if there is no answer.
     if (display === 'machine' || finding.code === 'short-of-cpu')
-      return answer === 'inconclusive' ? 'warning' : 'limit'
+      return mark === 'attention' ? 'warning' : 'limit'
     return display
   }
   const { warning = [], scope = [], limit = [] } = Object.groupBy(findings, placeOf)
@@ -80,15 +79,12 @@ export function remarksOf(comparison: Comparison, decision: ComparisonDecision):
       asideOf(mark === 'bad' ? '' : notesText(comparison, sentence)),
       ...asides.map(asideOf),
       ...remedyBlocks(scope.slice(0, shown.length), warning),
-      // The tools would not show where a leak comes from.
-      mark === 'bad' ? undefined : causeLine(comparison),
       warningsOf(warning),
     ]),
     details: part('detail', 'limits', 'Scope and limits', [
       ...lines.slice(shown.length).map(asideOf),
       ...scope.flatMap(({ advice }) => asideWithAdvice('', advice)),
       ...limit.flatMap(({ message, advice }) => asideWithAdvice(`${asSentence(message)}.`, advice)),
-      asideOf(isAckedEarly && !cost ? EARLY_ACK_NOTE : ''),
       asideOf(assumptionsText(comparison)),
     ]),
   }
@@ -99,11 +95,6 @@ function remedyBlocks(scope: readonly Finding[], warnings: readonly Finding[]): 
   const grantsRights = ({ advice }: Finding): boolean => splitGrants(advice ?? '').grants.length > 0
   const refused = warnings.some(grantsRights) ? undefined : scope.find(grantsRights)
   return refused === undefined ? [] : asideWithAdvice('', refused.advice)
-}
-
-function causeLine({ causeCommand }: Comparison): Block | undefined {
-  if (causeCommand === undefined) return undefined
-  return { kind: 'text', text: `To see the cause: ${causeCommand}`, isUnbroken: true }
 }
 
 function lacksOnlyBounded({ options: { primary, bounded = [] }, metrics }: Comparison): boolean {

@@ -2,6 +2,7 @@
 
 import { namesOf, reachOf } from '../../cost/judgement/describe-coverage.ts'
 import { formatDuration, plural } from '../../formatting/format.ts'
+import { EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import type { Cost } from '../../records/cost.ts'
 import { isCostAlone } from '../judgement/comparison.ts'
@@ -22,9 +23,10 @@ const UNRUN_PREFIXES = {
 
 /** Sentences, of which the most specific to the commit comes first. */
 export function scopeOf(comparison: Comparison): string[] {
-  const { isIdentical, reason, unjudged = [], isIdle, cost } = comparison
+  const { isIdentical, reason, unjudged = [], isIdle, isAckedEarly, cost } = comparison
   if (isIdentical || reason !== undefined) return []
   return [
+    ...(isAckedEarly && !cost ? [EARLY_ACK_NOTE] : []),
     ...(cost ? coverageOf(cost, comparison) : []),
     ...(cost?.unjudged ?? []).map((text) => `Not judged: ${text}.`),
     ...(unjudged.length > 0 ? [`Add --all to judge ${SERIES.format(unjudged)}.`] : []),

@@ -33,11 +33,6 @@ export function sectionTable(sections: readonly Section[]): Block | undefined {
   )
 }
 
-/** What regressed, or else what improved, what is open and what is the same, as sentences. */
-export function sectionSentences(comparison: Comparison): string[] {
-  return presentOf(Object.values(clausesByVerdict(comparison)))
-}
-
 /** The clause about the sections that have the comparison's verdict. The table has the others. */
 export function sectionHeadline(comparison: Comparison, verdict: Verdict): string {
   const clauses = clausesByVerdict(comparison)

@@ -90,7 +90,7 @@ function recordingStatement(
   )
   const ofOthers = others.length > 0 ? `, with no clear change in ${names}` : ''
   const level = `${isSuite(primary) ? 'every' : 'the'} ${isMedianOpen ? 'geometric mean' : 'median'}`
-  return { result: `${level} is within ${margin}${ofOthers}`, details }
+  return { result: `in these two recordings, ${level} is within ${margin}${ofOthers}`, details }
 }
 
 function suiteStatement(primary: readonly MetricComparison[]): Statement {

@@ -193,10 +193,13 @@ function mediansText(metric: MetricComparison): string {
     : ABSENT
 }
 
-/** Whether both files have the series, but all runs of one failed or were unreadable. An unmatched series is not primary, and has a warning. */
-function lacksValues(metric: MetricComparison, { warnings }: Comparison): boolean {
+/** Whether both files have the series, but all runs of one failed or were unreadable. An unmatched series is not primary, and has a finding. */
+function lacksValues(metric: MetricComparison, { warnings, flaws = [] }: Comparison): boolean {
   if (isCompared(metric)) return false
-  return metric.role === 'primary' || !warnings.some(({ code }) => code === 'unmatched-series')
+  const hasUnmatched =
+    warnings.some(({ code }) => code === 'unmatched-series') ||
+    flaws.some(({ kind }) => kind === 'series-missing')
+  return metric.role === 'primary' || !hasUnmatched
 }
 
 function verdictCell(metric: MetricComparison, comparison: Comparison): Cell {
@@ -204,7 +207,7 @@ function verdictCell(metric: MetricComparison, comparison: Comparison): Cell {
   if (lacksValues(metric, comparison)) return { text: 'no values', tone: 'attention' }
   if (!isCompared(metric))
     return {
-      text: base.runs > 0 ? 'removed' : 'added',
+      text: base.runs > 0 ? 'missing' : 'added',
       look: 'quiet',
     }
   if (series?.hasMoved) return { text: verdictLabel(metric), tone: 'attention' }

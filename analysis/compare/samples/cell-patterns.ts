@@ -5,7 +5,7 @@ import { isCounter } from './rows.ts'
 /** Fewer measurements can be all different, and close together, by chance. */
 const COUNTED_MIN = 20
 
-const REVISION_CELL = /^v?\d+\.\d+\.\d|^v\d+\.\d|^(?=.*[a-f])(?=.*\d)[\da-f]{7,40}$/
+const REVISION_CELL = /^v?\d+\.\d+\.\d|^v\d+\.\d/
 /** `host-1f`, a machine of an Azure scale set, or a pod, whose suffix Kubernetes draws from these characters. */
 const HOST_CELL = /^(?:host|node|pod|vm)-\d\w*$|-vmss\w{6}$|-[bcdfghj-np-tv-xz24-9]{5}$/
 /** Runs of one benchmark rarely differ by this factor, and different benchmarks usually do. */
@@ -14,7 +14,11 @@ const RUNS_APART_MAX = 3
 const TREND_MIN = 1.5
 
 export function isRevision(cell: string): boolean {
-  return REVISION_CELL.test(cell)
+  return REVISION_CELL.test(cell) || isHash(cell)
+}
+
+export function isHash(cell: string): boolean {
+  return /^(?=.*[a-f])(?=.*\d)[\da-f]{7,40}$/.test(cell)
 }
 
 /** Whether the cell is a body or a header in base64, which may hold secrets. A long name has fewer digits amid its letters. */

@@ -112,6 +112,7 @@ export function columnReader(column: TableColumn, context: Context): ColumnReade
     name: withoutUnit(heading) === '' ? undefined : quoted(heading),
     unit: hasTimes ? SECONDS : unit,
     better,
+    isDirectionAssumed: isFiller(description),
     shape: 'values',
     lists: [values],
     origins,

@@ -3,6 +3,8 @@
 const HEADINGS = {
   date: /\b(?:date|datetime|time ?stamp)\b|^(?:ts|day|when)$| at$/,
   clock: /^(?:t|time|epoch)$|\b(?:unix|epoch|start|end|sent|send|received|recv)\b/,
+  /** Beside a latency, these may be the time since the recording began. */
+  sinceStart: /^$|\b(?:offset|elapsed|since|uptime|begin|started|scheduled|intended|arrival)\b/,
   duration: /\b(?:elapsed|duration|took|wall|real|user|sys|total|cpu|build|runtime|latency)\b/,
   /** If these only rise, the rows were sorted by them. They are never a clock. */
   latency: /\b(?:rtt|latency|round ?trip(?: time)?|response time)$/,

@@ -58,7 +58,14 @@ function listsOf(entries: readonly unknown[]): Series {
         problems.add(`entry ${where}[${index}] is not a number: ${describeValue(entry)}`)
       return isNumber
     })
-  const bare = { name: undefined, keys: [], unit: undefined, better: 'lower', problems } as const
+  const bare = {
+    name: undefined,
+    keys: [],
+    unit: undefined,
+    better: 'lower',
+    isDirectionAssumed: true,
+    problems,
+  } as const
   if (!entries.some(Array.isArray)) {
     const origins = (entries.length > RUNS_MAX ? [] : entries).flatMap((one, at) =>
       Number.isFinite(one) ? { position: at + 1 } : [],

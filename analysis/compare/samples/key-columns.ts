@@ -209,7 +209,7 @@ function describesInput(
 }
 
 function roleOf(column: TableColumn, context: Context): Role {
-  const { role, cells, index, name } = column
+  const { role, cells, index } = column
   if (role === 'key' && !context.isLeading && !isHeaded(column, 'name') && areOutcomes(cells))
     return 'outcome'
   if (role === 'key') return roleBy(WORDS, column, context) ?? 'note'
@@ -222,10 +222,21 @@ function roleOf(column: TableColumn, context: Context): Role {
   if (columnsWith('measurement', context.table).length === 1 || isConstant(cells)) return role
   if (countsRuns(column, context)) return 'counter'
   if (isSetting(column, context)) return 'key'
-  const mayBeClock = (index === 0 || isHeaded(column, 'clock')) && !isHeaded(column, 'latency')
-  if (!mayBeClock || new Set(cells).size < CHOICES_MAX) return role
-  const isUnnamed = column.heading === undefined || /^(?:start|end)$/i.test(name)
-  return isRising(cells) || (isUnnamed && mostlyRises(cells)) ? 'counter' : role
+  return isClock(column, context.table) ? 'counter' : role
+}
+
+/** Start times rise from row to row, unlike the latencies beside them. They may begin again, as for each prober. */
+function isClock(column: TableColumn, table: readonly TableColumn[]): boolean {
+  const { index, name, heading, cells } = column
+  if (isHeaded(column, 'latency') || cells.length < CHOICES_MAX) return false
+  const unordered = columnsWith('measurement', table).filter((one) => !mostlyRises(one.cells))
+  const isBesideLatency = unordered.some((one) => isHeaded(one, 'latency'))
+  if (isBesideLatency && isHeaded(column, 'sinceStart') && mostlyRises(cells)) return true
+  if ((index > 0 && !isHeaded(column, 'clock')) || new Set(cells).size < CHOICES_MAX) return false
+  const isUnnamed = heading === undefined || /^(?:start|end)$/i.test(name)
+  const isBesideTime =
+    isBesideLatency || unordered.some((one) => meaningOf(one.name).unit?.kind === 'seconds')
+  return isRising(cells) || ((isUnnamed || isBesideTime) && mostlyRises(cells))
 }
 
 /** Whether the cells are `ok` and failures, which must not be pooled unnoticed. */

@@ -2,7 +2,9 @@
  * Parses samples from other tools. The format is recognized first, and is then read, or refused with the command that
  * gives a readable one. An invalid entry is reported with its position, and is never converted to a number.
  */
+
 import { unpasted } from '../../readers/pasted-text.ts'
+import { withMicroSigns } from '../../records/text-decoding.ts'
 import { isGoBenchmarks, parseGoBenchmarks } from './go-benchmarks.ts'
 import { parseHyperfineSummary } from './hyperfine.ts'
 import { parseJson } from './json.ts'
@@ -57,9 +59,12 @@ const DISTRIBUTIONS: Readonly<Record<string, RegExp>> = {
 }
 
 export function parseSamples(text: string, choice: SeriesChoice): SampleFile {
-  const plain = unpasted(text.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n'), { keepsLayout: true })
+  const plain = unpasted(withMicroSigns(text), { keepsLayout: true })
   const head = plain.slice(0, HEAD_CHARS)
-  if (head.includes('\0')) return unreadable('it is not text. Save it as CSV, or unpack it')
+  if (head.includes('\0'))
+    return unreadable(
+      'it is not text, or it is UTF-16 without a byte order mark. Save it as CSV in UTF-8, or unpack it',
+    )
   const tool = isGoBenchmarks(plain)
     ? parseGoBenchmarks(plain, choice)
     : parseHyperfineSummary(plain, choice)

@@ -1,6 +1,6 @@
 /** Divides a table's rows by what they measured, and finds the run that each row belongs to. */
 import { getOrInsert } from '../../records/get-or-insert.ts'
-import { isLooped, recurs } from './cell-patterns.ts'
+import { isHash, isLooped, recurs } from './cell-patterns.ts'
 import type { Row } from './cells.ts'
 import { isDate, type Moment, momentsOf } from './dates.ts'
 import { isHeaded } from './headings.ts'
@@ -70,11 +70,15 @@ export function runRows(
   const dates = columnsWith('date', table)
   const moments = dates.map((date) => momentsOf(datesIn(rows, date))).find(Boolean)
   let dated = rows.map((row, at) => ({ row, moment: moments?.[at] }))
-  if ((moments?.[0]?.ms ?? 0) > (moments?.at(-1)?.ms ?? 0)) dated.reverse()
-  dated.sort((a, b) => (a.moment?.ms ?? 0) - (b.moment?.ms ?? 0))
-
   const counters = columnsWith('counter', table)
   const revisions = columnsWith('revision', table)
+  const order =
+    isHistory && !moments
+      ? [...dates, ...revisions, ...counters].map(orderIn).find(Boolean)
+      : undefined
+  if (order === 'falling' || (moments?.[0]?.ms ?? 0) > (moments?.at(-1)?.ms ?? 0)) dated.reverse()
+  dated.sort((a, b) => (a.moment?.ms ?? 0) - (b.moment?.ms ?? 0))
+
   // A script that loops over the versions several times leaves the runs of each far apart.
   const looped = revisions.find(({ cells }) => isLooped(cells))
   if (isHistory && looped && !moments && keys.length === 0)
@@ -94,7 +98,13 @@ export function runRows(
   }
   const originOf = (row: Row, moment: Moment | undefined, position: number): Origin => {
     const run = runName(row, moment, naming)
-    return { position, line: row.line, ...(run && { run }), ...(moment && { atMs: moment.ms }) }
+    return {
+      position,
+      line: row.line,
+      ...(run && { run }),
+      ...(moment && { atMs: moment.ms }),
+      ...(isHistory && !moment && !order && isHash(run ?? '') && { isBareCommit: true }),
+    }
   }
   if (keys.length === 0)
     return dated.map(({ row, moment }, at) => ({
@@ -119,6 +129,17 @@ export function runRows(
     const position = getOrInsert(positions, `${stamp}\n${round}`, () => positions.size + 1)
     return { row, origin: originOf(row, moment, position), namesake }
   })
+}
+
+/** The way in which most of a column's versions, builds or dates follow each other. Hashes have none. */
+function orderIn({ cells }: TableColumn): 'rising' | 'falling' | undefined {
+  if (cells.some(isHash)) return undefined
+  const { compare } = new Intl.Collator('en', { numeric: true })
+  const names = cells.filter((cell) => /\d/.test(cell))
+  const steps = names.map((name, at) => compare(name, names[at - 1] ?? name)).filter(Boolean)
+  const risingShare = steps.filter((step) => step > 0).length / steps.length
+  if (risingShare > 0.75) return 'rising'
+  return risingShare < 0.25 ? 'falling' : undefined
 }
 
 /** A broken row that ends before its date stays beside the row above it, so that the others are still sorted. */

@@ -3,7 +3,7 @@ import { redact } from '../../readers/logs/redact.ts'
 import type { TableLayout } from './table-column.ts'
 import type { Meaning } from './units.ts'
 
-/** The values of one column, command or benchmark. Bare numbers have neither a name nor a unit, and are better when lower. */
+/** The values of one column, command or benchmark. Bare numbers have neither a name nor a unit. */
 export type Series = Meaning & {
   /** Safe to show. */
   readonly name: string | undefined
@@ -37,6 +37,8 @@ export type Series = Meaning & {
   readonly problems: Problems
   /** In a history: the failed rows that were left out, if the benchmark has recovered since. */
   readonly pastFailureLines?: readonly number[]
+  /** Nothing in the file says what the numbers are, so `better` is only the usual direction. */
+  readonly isDirectionAssumed?: boolean
   /** Most of its rows report a failure. */
   readonly hasMostlyFailed?: true | undefined
   /** The units in which the file writes its times, if they were converted to seconds. */
@@ -55,6 +57,8 @@ export type Origin = {
   readonly run?: string
   /** The date of its row, as a Unix time. */
   readonly atMs?: number
+  /** In a history: `run` is a commit, and no date, version or number puts the rows in order. */
+  readonly isBareCommit?: true
 }
 
 /** One of the alternatives that a file holds, such as a command of hyperfine. */

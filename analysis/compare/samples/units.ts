@@ -76,6 +76,8 @@ const OFFERED_LOAD =
 const WINDOW = /(?:\/|(?:^|[ _])(?:in|per))[ _]?(?!1\D)\d+[ _]?(?:m?s|secs?|seconds|min)(?!\p{L})/iu
 /** Having more of these is no cost, although they are times or sizes. */
 const RESERVE = wordPattern('free|available|idle|uptime|saved|remaining|mtbf|mttf')
+/** The `size` of these is a count, of which more may be better. */
+const GROUP = wordPattern('cluster|group|membership|network|swarm|pool|batch|window|sample')
 /** Before `_s`, these are counted per second. Other words there name what took the seconds. */
 const COUNTED = wordPattern(
   '[km]?ops|operations|reqs?|requests|msgs?|messages|updates|packets|pkts|events|queries|rows|records|items|tok|tokens|frames|itr|iters|iterations|transactions|txns?|calls|reads|writes',
@@ -220,13 +222,14 @@ function unitIn(words: readonly string[]): Unit | undefined {
   if (quotient !== undefined) return quotient
   // `ops/MB` is no size, and `ops per CPU second` no time.
   const divisor = words[slash + 1] ?? ''
-  if (COUNTED.test(words[slash - 1] ?? '') && (simpleUnit(divisor) || COST.test(divisor)))
-    return undefined
+  const dividend = words[slash - 1] ?? ''
+  const isCount = COUNTED.test(dividend) || (/[^isu]s$/i.test(dividend) && !simpleUnit(dividend))
+  if (isCount && (simpleUnit(divisor) || COST.test(divisor))) return undefined
   // A statistic may follow the unit, as in `rtt_ms_avg`. A single letter there is no unit.
   const at = words.findLastIndex(
     (word, index) =>
       !(FILLER.test(word) || STATISTIC.test(word)) ||
-      (index === words.length - 1 && /^[sB]$/.test(word)),
+      (index === words.length - 1 && (/^[sB]$/.test(word) || (word === 'S' && index > 0))),
   )
   const [before = '', last = ''] = [words[at - 1], words[at]]
   const isPeriod = slash === -1 && (timeUnit(last) === 's' || /^[km]?ops$/i.test(before))
@@ -295,9 +298,9 @@ function multipleOf(prefix: string, step = 1000): number {
 }
 
 function directionOf(words: readonly string[], unit: Unit | undefined): Direction | undefined {
-  const slash = words.indexOf('/')
-  // In `ops/cpu`, what is counted decides, and not what it is divided by.
-  const subject = slash > 0 ? words.slice(0, slash) : words
+  // In `ops/cpu` and `acks_before_timeout`, what is counted decides, and not what follows it.
+  const end = words.findIndex((word, at) => at > 0 && /^(?:\/|before|until|without)$/i.test(word))
+  const subject = end > 0 ? words.slice(0, end) : words
   const has = (pattern: RegExp): boolean => subject.some((word) => pattern.test(word))
   const mentions = (pattern: RegExp): boolean => words.some((word) => pattern.test(word))
   const stated = statedDirection(words.join(' '))
@@ -315,7 +318,7 @@ function directionOf(words: readonly string[], unit: Unit | undefined): Directio
     return !has(WORK) && (mayBeLoad || isPlainBytes || has(COST) || has(TIME))
       ? undefined
       : 'higher'
-  if (has(RESERVE)) return undefined
+  if (has(RESERVE) || (unit === undefined && has(/^size$/i) && has(GROUP))) return undefined
   if (has(TIME) || has(COST)) return 'lower'
   // `joins_sec` may be joins per second, or the seconds that they took.
   if (/[^isu]s (?:s|sec)$/i.test(words.join(' '))) return undefined

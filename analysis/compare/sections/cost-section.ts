@@ -12,28 +12,29 @@ import { worstOf } from '../../judgement/rule.ts'
 import type { Comparison, Section } from '../../records/comparison.ts'
 import type { Cost } from '../../records/cost.ts'
 import { evidenceFor } from '../../records/evidence.ts'
+import { effectOf } from '../../records/findings/finding.ts'
 import { settle } from '../judgement/comparison.ts'
-import type { Counted } from '../judgement/counted-stage.ts'
+import { type Counted, findingsOfCounts } from '../judgement/counted-stage.ts'
 import type { StageResult } from '../judgement/decide-comparison.ts'
 
 /** The cost runs, or a text that says why there are none. `flags` are those with which `bisect` builds the same subject. */
 export type CostStage = (Counted & { readonly flags: readonly string[] }) | string
 
-/**
- * What the section needs for a ✓ of the whole. The other stages have runs, so none of it fails every gate. Its findings deny
- * the comparison its ✓, but leave the section its verdict.
- */
+/** What the section needs for a ✓ of the whole, and its findings. */
 export function costSectionStage(stage: CostStage | undefined, margin: number): StageResult {
   if (stage === undefined) return { required: [], findings: [] }
   const name = 'the cost section'
   if (typeof stage === 'string')
     return { required: [evidenceFor(name, false, { reason: stage })], findings: [] }
-  const { required = [] } = concludeCost(stage, { margin, isGate: true }).evidence
-  const missing = required.filter(({ isPresent }) => !isPresent)
+  const { verdict, evidence } = concludeCost(stage, { margin, isGate: true })
+  const { failures } = settle({ verdict }, evidence)
+  const missing = (evidence.required ?? []).filter(({ isPresent }) => !isPresent)
   const essential = missing.filter(({ isEssential }) => isEssential)
   const names = (essential.length > 0 ? essential : missing).map((one) => one.name).join(', ')
-  const evidence = evidenceFor(name, !names, names ? { reason: `it lacks ${names}` } : {})
-  return { required: [evidence], findings: failedCounting(stage) }
+  return {
+    required: [evidenceFor(name, !names, names ? { reason: `it lacks ${names}` } : {})],
+    findings: verdict === 'regression' ? [] : findingsOfCounts(stage, evidence, failures),
+  }
 }
 
 /** Appends the section. Its failures, other findings and gaps make it inconclusive, and with it the whole. */
@@ -75,7 +76,7 @@ function judgeStage(
       culprit === undefined ? '' : `, ${culprit.hasMost ? 'mostly' : 'partly'} in ${culprit.name}`
     return resultOf(`${sizedClause(cost, leading)}${where}`, verdict, costMetricId(leading))
   }
-  const finding = evidence.findings?.find(({ code }) => code !== 'counting-failed')
+  const finding = evidence.findings?.find(({ code }) => effectOf(code) !== 'none')
   const doubt = reason ?? (failures ? failuresText(failures) : finding?.message)
   if (doubt !== undefined) return resultOf(doubt, 'inconclusive')
   // The other sections may have run the code that the phases did not, so it leaves the mark as it is.

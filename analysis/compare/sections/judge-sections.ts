@@ -86,12 +86,17 @@ export function withSections(timings: Comparison, stages: Stages, margin: number
     ...missingOutcomes(stages, checked),
   ]
   const steady = measured.get('steady')
-  const hasNoUpdates =
-    steady !== undefined && !(canPublish(steady.base) && canPublish(steady.candidate))
+  // What the subject does not offer is no gap in the evidence. A candidate that stops offering it has failed.
+  const isLacking: Partial<Record<SectionName, boolean | undefined>> = {
+    updates: steady && !(canPublish(steady.base) && canPublish(steady.candidate)),
+    detection: steady?.base.some(({ implementation }) =>
+      implementation.unreported?.includes('deaths'),
+    ),
+  }
   const bySection = Object.groupBy(outcomes, ({ section }) => section)
   const sections = SECTION_NAMES.map((name): Section => {
     const section = sectionOf(name, bySection[name])
-    const isInapplicable = name === 'updates' && hasNoUpdates && section.verdict === 'unmeasured'
+    const isInapplicable = isLacking[name] && section.verdict === 'unmeasured'
     return isInapplicable ? { ...section, isInapplicable } : section
   })
   const verdicts = sections
@@ -122,7 +127,7 @@ export function evidenceOf(stages: Stages): ComparisonEvidence {
   const findings = measured.flatMap(([stage, one]): SideFinding[] => {
     const { base, candidate, failures } = one
     const question = { command: 'compare', primary: requiredMetrics(stage) } as const
-    const hasFailures = one !== decisive && failures.base.failed + failures.candidate.failed > 0
+    const hasFailures = one !== decisive && failures.candidate.failed > 0
     const message = `in the ${stage} runs, ${failuresText({ ...failures, blamed: blamedSide(failures) ?? null })}`
     return [
       // The detection section weighs the false positives.

@@ -1,6 +1,6 @@
 /**
  * `--all` is the plain comparison and more. Its sections have wider margins and stricter tests, so its steady runs and its
- * counts are also judged as the plain command judges them. What that adds fails `any-regression`, and leaves the sections as they are.
+ * counts are also judged as the plain command judges them. A regression in those is a regression of the whole.
  */
 import type { CompareOptions, Comparison } from '../../records/comparison.ts'
 import { type CountedStage, countedStage } from '../judgement/counted-stage.ts'

@@ -330,15 +330,11 @@ function shortfallOf(runs: readonly CostRun[], values: readonly Evidence[]): str
 
 /** What the runs must show besides their values. */
 function runEvidence(stored: Measured, second: Measured | undefined): Evidence[] {
-  const { runs, isUnfinished, secondProfile } = stored
-  const reason = secondProfile?.abandonedBecause
+  const { runs, isUnfinished } = stored
   const undecided = [...undecidedRuns(runs), ...undecidedRuns(second?.runs ?? [])]
   return [
     evidenceFor('the last round of runs', !isUnfinished),
     evidenceFor('the cause of every failure', undecided.length === 0),
-    ...(reason === undefined
-      ? []
-      : [evidenceFor('runs with optional features', false, { reason })]),
   ]
 }
 

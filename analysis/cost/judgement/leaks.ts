@@ -143,7 +143,7 @@ export function isStillFalling(runs: readonly CostRun[], phase: CostPhaseName): 
 }
 
 /** The runs of the soaks that have readings of both sides. */
-export function finishedSoaks(runs: readonly CostRun[]): CostRun[] {
+function finishedSoaks(runs: readonly CostRun[]): CostRun[] {
   const bySoak = Map.groupBy(runs, ({ name }) => name.replace(/-(?:base|candidate)-.*/, ''))
   return [...bySoak.values()]
     .filter(

@@ -59,11 +59,6 @@ export class Identities {
     return this.#members.get(owner) ?? this.#members.get(this.#writers.get(owner) ?? '') ?? owner
   }
 
-  /** @deprecated Use `writerOf`. */
-  observerOf({ observer, atS }: Event): string {
-    return this.writerOf(observer, atS)
-  }
-
   /** Returns the member that wrote the log with this label. */
   writerOf(label: string, atS?: number): string {
     return this.memberOf(this.#writers.get(label) ?? label, atS)

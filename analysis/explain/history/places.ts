@@ -1,5 +1,6 @@
 /** Finds the failure domains ("places") that members share: nodes, zones, datacenters and subnets. */
 
+import ipaddr from 'ipaddr.js'
 import { parseAddress } from '../../readers/member-labels.ts'
 import type { Event } from '../model/event.ts'
 import type { Place } from '../model/problem.ts'
@@ -8,7 +9,7 @@ import type { Identities } from './identities.ts'
 
 /** Common prefix lengths come first: if several prefixes cover the same members, the first is the one reported. */
 const IPV4_PREFIXES = [24, 16, 20, 22, 19, 18, 21, 23]
-const IPV6_PREFIX_GROUPS = [4, 3]
+const IPV6_PREFIXES = [64, 48]
 /** Matches the zone in a name such as `ingester-zone-a-0` or `web-eu-west-1b-3`. */
 const ZONE_IN_NAME = /(?:^|[-.])(zone-[a-z\d]|[a-z]{2}-[a-z]+-\d[a-z])(?=$|[-.])/
 
@@ -39,11 +40,16 @@ export function placesOf(
     return [...memberHosts].map((host) => ({ member, host }))
   })
   for (const { member, host } of hosts) add('node', host, member)
-  for (const prefix of IPV4_PREFIXES) {
-    for (const { member, host } of hosts) add('subnet', ipv4Subnet(host, prefix), member)
-  }
-  for (const groups of IPV6_PREFIX_GROUPS) {
-    for (const { member, host } of hosts) add('subnet', ipv6Subnet(host, groups), member)
+  for (const [family, prefixes] of [
+    [ipaddr.IPv4, IPV4_PREFIXES],
+    [ipaddr.IPv6, IPV6_PREFIXES],
+  ] as const) {
+    // An address with a masked part is invalid, and its subnet unknown.
+    const known = hosts.filter(({ host }) => family.isValid(host))
+    for (const prefix of prefixes) {
+      for (const { member, host } of known)
+        add('subnet', `${family.networkAddressFromCIDR(`${host}/${prefix}`)}/${prefix}`, member)
+    }
   }
   const kindOf = (key: string): Place['kind'] => key.slice(0, key.indexOf(' ')) as Place['kind']
   const placesByKind = Map.groupBy(membersByPlace.keys(), kindOf)
@@ -60,20 +66,4 @@ export function placesOf(
     distinctPlaces.set(signature, { kind, name: key.slice(kind.length + 1), members: placeMembers })
   }
   return [...distinctPlaces.values()]
-}
-
-function ipv4Subnet(host: string, prefix: number): string | undefined {
-  // A masked octet leaves the subnet unknown.
-  if (/[^\d.]/.test(host)) return undefined
-  const [first, second, third = 0] = host.split('.').map(Number)
-  return `${first}.${second}.${(third >> (24 - prefix)) << (24 - prefix)}.0/${prefix}`
-}
-
-function ipv6Subnet(host: string, groups: number): string | undefined {
-  if (!host.includes(':')) return undefined
-  const [head = [], tail = []] = host.split('::').map((half) => half.split(':').filter(Boolean))
-  const zeros = Array.from({ length: Math.max(0, 8 - head.length - tail.length) }, () => '0')
-  const prefix = [...head, ...zeros, ...tail].slice(0, groups)
-  const text = prefix.map((group) => Number.parseInt(group, 16).toString(16)).join(':')
-  return `${text.replace(/(?::0)+$/, '')}::/${16 * groups}`
 }

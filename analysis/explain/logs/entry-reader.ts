@@ -1,8 +1,6 @@
 /** Splits the bytes of a log into entries. The result does not depend on the chunk sizes. */
 
-import { PastedText } from '../../readers/pasted-text.ts'
-import { Uncoloured } from '../../readers/uncoloured.ts'
-import { TextNormalizer } from '../../records/text-decoding.ts'
+import { PlainText } from '../../readers/plain-text.ts'
 import type { EntrySink, Framer, Framing } from './framing/framer.ts'
 import { journal } from './framing/journal.ts'
 import { JsonDocuments } from './framing/json-document.ts'
@@ -18,10 +16,7 @@ const PASTE_CHARS = 16_384
 
 export class EntryReader {
   readonly #sink: EntrySink
-  readonly #normalizer = new TextNormalizer()
-  readonly #colours = new Uncoloured()
-  readonly #pasted = new PastedText({ keepsLayout: true })
-  readonly #decoder = new TextDecoder()
+  readonly #text = new PlainText({ keepsLayout: true })
   #head = ''
   #framer: Framer | undefined
 
@@ -30,21 +25,16 @@ export class EntryReader {
   }
 
   push(chunk: Uint8Array): void {
-    this.#take(this.#cleaned(this.#normalizer.push(chunk)), true)
+    this.#take(this.#text.push(chunk), true)
   }
 
   end(): void {
-    this.#take(this.#cleaned(this.#normalizer.end()), true)
-    this.#take(this.#pasted.end(), false)
+    this.#take(this.#text.end(), false)
     this.#framer?.end()
   }
 
-  #cleaned(bytes: Uint8Array): Uint8Array {
-    return this.#pasted.push(this.#colours.read(bytes))
-  }
-
-  #take(bytes: Uint8Array, stream: boolean): void {
-    this.#head += this.#decoder.decode(bytes, { stream })
+  #take(text: string, stream: boolean): void {
+    this.#head += text
     if (this.#framer === undefined && stream && this.#head.length < PASTE_CHARS) return
     this.#framer ??= chooseFramer(this.#head.slice(0, PASTE_CHARS), this.#sink)
     this.#framer.push(this.#head)

@@ -63,7 +63,7 @@ export function outcomeText({ outcome, startedAtS, endedAtS }: Suspicion): strin
 }
 
 /** The unanswered ping that led to a suspicion. */
-export function pingOf(
+function pingOf(
   suspicion: Suspicion,
   { history: { identities } }: Diagnosis,
   { unanswered }: ProbeDetails,
@@ -88,7 +88,7 @@ function severityOf({ outcome, finding: problem }: Suspicion): number {
 
 function lagSteps(suspicion: Suspicion, { probes }: ProbeDetails): string[] {
   if (probes === undefined) return []
-  const { addresses, agent, target, intendedAtS, sentAtS } = probes.table
+  const { addresses, agent, target, intendedAtS, sentAtS } = probes
   const [from, to] = [addresses.indexOf(suspicion.by), addresses.indexOf(suspicion.member)]
   const row = sentAtS.findLastIndex(
     (atS, index) => agent[index] === from && target[index] === to && precedes(atS, suspicion),

@@ -22,11 +22,10 @@ export function diagnoseStory(story: Story, errors: readonly Observation[] = [])
   const observe: ObservationSink = (observation) => store.add(observation)
   observeViews(story, observe)
   observeProbes(story, observe)
-  observeLoggedProbes(story, observe)
   observeRejections(story, observe)
   for (const row of story.evidence ?? []) observe({ ...row, ref: { source: story.label } })
   for (const error of errors) observe(error)
-  const rows = story.changes.length + (story.probes?.table.length ?? 0)
+  const rows = story.changes.length + (story.probes?.length ?? 0)
   const coverage: SourceCoverage = {
     source: story.label,
     unit: 'rows',
@@ -68,14 +67,13 @@ function observeRejections({ rejections, label }: Story, observe: ObservationSin
   observe({ ...base, atS: toS, ref: { source: label, text: 'outside the cluster until now' } })
 }
 
-function observeViews({ changes, label, witnesses }: Story, observe: ObservationSink): void {
+function observeViews({ changes, label }: Story, observe: ObservationSink): void {
   const views = new Map<string, Map<string, string>>()
   const reportedUpdates = new Set<string>()
   for (const [index, change] of changes.entries()) {
     const { atS, agent, member, status, why, by } = change
     const incarnation = change.incarnation ?? undefined
-    const ref = { source: label, line: witnesses?.has(agent) ? index + 1 : undefined }
-    const base = { atS, observer: agent, subject: member, ref }
+    const base = { atS, observer: agent, subject: member, ref: { source: label } }
     const view = views.get(agent) ?? new Map<string, string>()
     const previousStatus = view.get(member)
     // An agent reports "joined" for a member that it already listed as alive only if the agent has restarted.
@@ -107,8 +105,8 @@ function observeProbes({ probes, unanswered, label }: Story, observe: Observatio
   if (probes === undefined) return
   const ref = { source: label }
   const pings = Map.groupBy(unanswered?.pings ?? [], ({ agent, target }) => `${agent} ${target}`)
-  for (let row = 0; row < probes.table.length; row++) {
-    const { agent, target, sentAtS, answerS, outcome } = cycleAt(probes.table, row)
+  for (let row = 0; row < probes.length; row++) {
+    const { agent, target, sentAtS, answerS, outcome } = cycleAt(probes, row)
     const rttS = outcome === 'acked' ? answerS : lateAckS(pings.get(`${agent} ${target}`), sentAtS)
     const base = { atS: sentAtS, observer: agent, subject: target, ref }
     observe({ ...base, kind: 'probe', outcome: OUTCOMES[outcome], rttS })
@@ -119,17 +117,4 @@ function lateAckS(pings: readonly UnansweredPing[] | undefined, atS: number): nu
   const ping = pings?.find(({ ping }) => Math.abs(ping.sentAtS - atS) < SAME_PING_S)
   const arrivedAtS = ping?.answer?.arrivedAtS ?? undefined
   return arrivedAtS === undefined ? undefined : arrivedAtS - atS
-}
-
-function observeLoggedProbes(story: Story, observe: ObservationSink): void {
-  const base = { kind: 'probe', ref: { source: story.label, line: 0 } } as const
-  for (const { atS, agent, member } of story.unreached ?? []) {
-    if (story.withoutUdp?.has(member)) continue
-    observe({ ...base, outcome: 'no-direct-ack', atS, observer: agent, subject: member })
-  }
-  for (const [subject, observers] of story.withoutUdp ?? []) {
-    for (const observer of observers) {
-      observe({ ...base, outcome: 'tcp-only', atS: Number.NaN, observer, subject })
-    }
-  }
 }

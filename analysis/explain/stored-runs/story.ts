@@ -9,12 +9,12 @@ import type { UnansweredPing } from '../../records/unanswered-ping.ts'
 import type { ViewChange } from '../../records/view-change.ts'
 import { type CountedRejections, countedRejections } from './counted-rejections.ts'
 
-/** The recorded data of a run, with all lists in time order. This is a released type, so its field names are fixed. */
+/** The recorded data of a run, with all lists in time order. */
 export type Story = {
   /** For titles, such as the id of a run. */
   readonly label: string
   readonly changes: readonly ViewChange[]
-  readonly probes?: { readonly table: ProbeTable; readonly intervalS: number } | undefined
+  readonly probes?: ProbeTable | undefined
   /** The packets of probes that got no ack in time. */
   readonly unanswered?:
     | {
@@ -30,16 +30,8 @@ export type Story = {
   readonly rejections?: CountedRejections | undefined
   /** If set, times count from this moment; otherwise from 1970. */
   readonly beganAtS?: number | undefined
-  /** If the changes come from logs: the members whose logs were read. */
-  readonly witnesses?: ReadonlySet<string>
-  /** Failed attempts to reach a member. */
-  readonly unreached?: readonly Pick<ViewChange, 'atS' | 'agent' | 'member'>[]
-  /** By member: the peers that reached it over TCP while UDP failed. */
-  readonly withoutUdp?: ReadonlyMap<string, readonly string[]>
   /** Warnings about the input. */
   readonly doubts: readonly string[]
-  /** Maps a member's other names to the one used here. */
-  readonly nameOf?: (member: string) => string
 }
 
 /** Builds the diagnosis input from a run. Injected faults are left out, because they must not serve as evidence. */
@@ -47,14 +39,12 @@ export function storyOfRun(
   record: RunRecord,
   { probes, changes = [], unanswered, accusers, evidence }: RunTables,
 ): Story {
-  const { id, implementation, startedAt } = record
+  const { id, startedAt } = record
   const hasSenders = evidence?.some(({ kind }) => kind === 'rejection')
-  const { probeIntervalS } = implementation.settings
-  const intervalS = typeof probeIntervalS === 'number' ? probeIntervalS : 1
   return {
     label: id,
     changes,
-    probes: probes && { table: probes, intervalS },
+    probes,
     unanswered: unanswered && { pings: unanswered, seesArrivals: true },
     accusers,
     evidence,

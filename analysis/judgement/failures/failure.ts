@@ -23,16 +23,14 @@ export function failureOf(
   kind: FailureKind,
   cause: string,
   { observed, quote = [], atS = null, location = null }: Observation,
-  more: Partial<Pick<Failure, 'member' | 'hasStack' | 'formerSignatures'>> = {},
+  more: Partial<Pick<Failure, 'member' | 'hasStack'>> = {},
 ): Failure {
   const { member = null, hasStack = false } = more
   const { label } = declarationOf(kind)
   const signature = label === undefined ? cause : `${label}: ${cause}`
-  const formerSignatures = (more.formerSignatures ?? []).filter((former) => former !== signature)
   return {
     kind,
     signature,
-    ...(formerSignatures.length > 0 && { formerSignatures }),
     member,
     hasStack,
     observed,
@@ -43,9 +41,8 @@ export function failureOf(
 }
 
 /** The form in which bisections store a failure: without its quote and location. */
-export function identityOf(failure: StoredFailure): StoredFailure {
-  const { kind, signature, hasStack, formerSignatures } = failure
-  return { kind, signature, hasStack, ...(formerSignatures && { formerSignatures }) }
+export function identityOf({ kind, signature, hasStack }: StoredFailure): StoredFailure {
+  return { kind, signature, hasStack }
 }
 
 /** The form in which results store a failure. */
@@ -113,10 +110,7 @@ export function likenessOf(
 
 /** Whether a schedule or a bisection that stores this signature, with or without its label, means this failure. */
 export function answersTo(failure: StoredFailure, stored: string): boolean {
-  const { kind, signature, formerSignatures = [] } = failure
   const isStored = (name: string): boolean =>
-    name === stored || (kind === 'logged-error' && isSameLogMessage(name, stored))
-  return [signature, ...formerSignatures].some(
-    (name) => isStored(name) || isStored(causeOf({ kind, signature: name })),
-  )
+    name === stored || (failure.kind === 'logged-error' && isSameLogMessage(name, stored))
+  return isStored(failure.signature) || isStored(causeOf(failure))
 }

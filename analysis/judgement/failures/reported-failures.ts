@@ -6,17 +6,11 @@ import type { MemberError } from '../../records/member-errors.ts'
 import type { MemberExit } from '../../records/member-exit.ts'
 import type { MemberViolation } from '../../records/member-violation.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import {
-  crashSiteOf,
-  exitSignature,
-  formerSignaturesOf,
-  lineSignature,
-} from '../signatures/signature.ts'
+import { crashSiteOf, exitSignature, lineSignature } from '../signatures/signature.ts'
 import { type Failure, failureOf } from './failure.ts'
 import { exitsOf } from './member-exits.ts'
 import { describeMemoryStops } from './memory-stops.ts'
 
-/** Version 0.6.0 took some reports for logged errors, such as a sanitizer's after a leave. */
 export function exitFailure(exit: MemberExit, faults: RunRecord['faults'] = []): Failure {
   const { members, lastLines, isOnStop } = exit
   const cause = exitSignature(exit)
@@ -29,15 +23,11 @@ export function exitFailure(exit: MemberExit, faults: RunRecord['faults'] = []):
     isOnStop ? 'exit-on-stop' : 'exit',
     cause,
     { observed, quote: lastLines, atS: death?.startedAtS ?? null, location },
-    {
-      member: members[0] ?? null,
-      hasStack,
-      formerSignatures: [...formerOf('exited', exit), ...formerOf('error', exit)],
-    },
+    { member: members[0] ?? null, hasStack },
   )
 }
 
-/** A fatal report after which the process lived on. Version 0.6.0 took its lines for logged errors. */
+/** A fatal report after which the process lived on. */
 export function threadFailure(crash: MemberCrash): Failure {
   const { signature, members, atS, lines, isOnStop } = crash
   const { hasStack, location } = crashSiteOf(crash)
@@ -45,7 +35,7 @@ export function threadFailure(crash: MemberCrash): Failure {
     isOnStop ? 'thread-crash-on-stop' : 'thread-crash',
     signature,
     { observed: signature, quote: lines, atS, location },
-    { member: members[0] ?? null, hasStack, formerSignatures: formerOf('error', crash) },
+    { member: members[0] ?? null, hasStack },
   )
 }
 
@@ -60,19 +50,16 @@ export function violationFailure(violation: MemberViolation): Failure {
     )
   const { hasStack, location } = crashSiteOf(violation)
   const evidence = { observed: signature, quote: lines, atS, location }
-  return failureOf(kind, signature, evidence, {
-    member,
-    hasStack,
-    formerSignatures: formerOf('race', violation),
-  })
+  return failureOf(kind, signature, evidence, { member, hasStack })
 }
 
-function formerOf(label: string, reported: Parameters<typeof formerSignaturesOf>[0]): string[] {
-  return formerSignaturesOf(reported).map((cause) => `${label}: ${cause}`)
+/** Those that can count as a failure. A word such as “failed” proves nothing. */
+export function loggedErrors(record: RunRecord): MemberError[] {
+  return possibleErrors(record).filter(({ isGuessed }) => !isGuessed)
 }
 
 /** Output with neither a level nor an error's wording is no error, and neither are the lines of a crash report. */
-export function loggedErrors(record: RunRecord): MemberError[] {
+function possibleErrors(record: RunRecord): MemberError[] {
   const { errors = [], crashes = [] } = record
   const reports = [
     ...exitsOf(record).flatMap((exit) => (isCrash(exit) ? exit.lastLines : [])),
@@ -88,13 +75,13 @@ export function errorFailure(error: MemberError): Failure {
     'logged-error',
     signature,
     { observed: `members log “${signature}”`, quote: [example] },
-    { member: members[0] ?? null, formerSignatures: formerOf('error', error) },
+    { member: members[0] ?? null },
   )
 }
 
 /** How many lines of the level `error` members logged, and a clause that names the most frequent. */
 export function errorLinesOf(record: RunRecord): { readonly lines: number; readonly text: string } {
-  const errors = loggedErrors(record)
+  const errors = possibleErrors(record)
     .filter(({ level }) => level === 'error')
     .sort((a, b) => b.count - a.count)
   const lines = errors.reduce((sum, { count }) => sum + count, 0)

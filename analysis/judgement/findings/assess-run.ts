@@ -3,7 +3,7 @@
  * judgement of whether a run is bad. The declaration of each kind says what follows from it.
  */
 
-import { plural } from '../../formatting/format.ts'
+import { formatCount, plural } from '../../formatting/format.ts'
 import { lateAcksText } from '../../metrics/capacity/peers.ts'
 import { isUnobserved } from '../../metrics/catalogue.ts'
 import { cpuShortage } from '../../metrics/cpu-shortage.ts'
@@ -25,6 +25,7 @@ import {
 } from '../../metrics/detection/reported-states.ts'
 import { adviceOnFewMessages, seemsOneWay } from '../../metrics/inference/cycles-by-time.ts'
 import { implausibleRtt } from '../../metrics/latency/claimed-rtt.ts'
+import { countOf, errorsIn, requestsIn } from '../../metrics/latency/request-counts.ts'
 import { timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import { hasNotConverged } from '../../metrics/record-warnings.ts'
 import { MISSED_SHARE_MAX, type UpdateProblem, updateProblems } from '../../metrics/updates.ts'
@@ -37,6 +38,7 @@ import {
   type FindingCode,
   type FindingKind,
   kindOf,
+  spoils,
 } from '../../records/findings/finding.ts'
 import type { MemberViolation } from '../../records/member-violation.ts'
 import type { RunRecord } from '../../records/run-record.ts'
@@ -65,10 +67,6 @@ const SPOILING_KINDS = FINDING_KINDS.filter((kind) => declarationOf(kind).spoils
 export function spoiledIn(record: RunRecord): (metric: string) => boolean {
   const findings = assessRun(record, SPOILING_KINDS)
   return (metric) => isUnobserved(metric, record) || findings.some((one) => spoils(one, metric))
-}
-
-export function spoils({ code }: Finding, metric: string): boolean {
-  return declarationOf(code).spoils?.some((prefix) => metric.startsWith(prefix)) ?? false
 }
 
 /**
@@ -102,7 +100,9 @@ function observe(record: Conduct, kind: FindingKind): Observation | string | fal
 
 /** One stall of the machine skips a few cycles. */
 const SKIPPED = { few: 20, share: 0.1 }
-/** A few errors are ordinary under faults. This many deny a run its ✓. */
+/** Encrypted traffic of healthy members leaves some requests whose reply is not certain. */
+const UNREAD_SHARE_MAX = 0.2
+/** A few errors are ordinary under faults. */
 const MANY_ERROR_LINES = 1000
 
 /** The rules that need no measurement, and so also apply to clusters that leave no run record. */
@@ -217,11 +217,17 @@ const RUN_RULES: Rules<RunRecord> = {
   'disturbed-suspicions': (record) =>
     times('members with an injected fault suspected', disturbedSuspicions(record)),
   // Probes to a crashed member are expected to time out, but in a healthy cluster none should.
-  'probes-timed-out': ({ probes: { timedOut }, faults, peers, rttAssumptions }) =>
-    !!timedOut &&
-    faults.length === 0 &&
-    !peers &&
-    `${plural(timedOut, timedNouns({ rttAssumptions }).countedProbe)} timed out`,
+  'probes-timed-out': (record) => {
+    const lost = record.probes.timedOut ?? (record.rtt && record.outcomes?.unanswered)
+    const isJudged = isUndisturbed(record) && !storedFinding(record, 'probe-unproven')
+    return !!lost && isJudged && `${plural(lost, timedNouns(record).countedProbe)} timed out`
+  },
+  'error-replies': (record) => {
+    const errors = errorsIn(record.outcomes)
+    const requests = plural(countOf(errors), timedNouns(record).countedProbe)
+    return isUndisturbed(record) && errors[0] && `${requests} got an error (${errors[0].status})`
+  },
+  'requests-untimed': untimedRequests,
   // Faults explain these two.
   'sends-refused': (record) => record.faults.length === 0 && storedFinding(record, 'sends-refused'),
   'malformed-datagrams': (record) =>
@@ -239,12 +245,29 @@ const RUN_RULES: Rules<RunRecord> = {
       message: `swimbench could not measure RTT: ${record.rttWithheld}`,
       advice:
         adviceOnFewMessages(record.rttWithheld) ??
-        (seemsOneWay(record.rttWithheld)
+        (seemsOneWay(record.rttWithheld) && record.outcomes === undefined
           ? 'To judge heartbeats by their CPU use alone, give compare --primary cpu.perAgent.'
           : 'Give the adapter patterns.rtt or a decoder, or let the members print `probes` events.'),
     }),
   'suspicions-unreported': (record) =>
     mayHideSuspicions(record) && 'suspicions are unknown, because the members never reported one',
+}
+
+function isUndisturbed({ faults, peers }: RunRecord): boolean {
+  return faults.length === 0 && !peers
+}
+
+function untimedRequests(record: RunRecord): string | false {
+  const { rtt, outcomes } = record
+  if (outcomes === undefined || !isUndisturbed(record)) return false
+  const { unanswered, unread } = outcomes
+  const all = requestsIn(outcomes)
+  const untimed = rtt === null ? all : unread
+  const fate = unanswered === untimed ? 'got no reply' : 'could not be paired with a reply'
+  return (
+    untimed > UNREAD_SHARE_MAX * all &&
+    `${formatCount(untimed)} of ${plural(all, 'request')} ${fate}`
+  )
 }
 
 /** The first stored finding that has one of these codes. */

@@ -20,6 +20,7 @@ import {
   type FindingKind,
   kindOf,
   kindsWith,
+  spoils,
 } from '../../records/findings/finding.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { Proportion } from '../../statistics/fisher.ts'
@@ -28,8 +29,9 @@ import { studentTWithin } from '../../statistics/student-t.ts'
 import { attribute } from '../failures/attribute.ts'
 import type { FailureCounts } from '../failures/failed-runs.ts'
 import { MARGINS } from '../margins.ts'
-import { assessRun, findingOf, spoiledIn, spoils } from './assess-run.ts'
+import { assessRun, findingOf, spoiledIn } from './assess-run.ts'
 import { commonFindings } from './common-findings.ts'
+import { heldExchange } from './held-exchange.ts'
 import { lostReports } from './lost-reports.ts'
 import { denyingIn, FULL_RUN_FAILURES, useOfRun } from './use-of-run.ts'
 
@@ -103,6 +105,7 @@ function failuresByComparison(
     ...missedUpdates(sides, design, missesMoreP),
     ...cutUpdates(sides),
     ...silencedRuns(sides),
+    ...(design.command === 'bisect' ? unansweredRuns(sides) : []),
   ])
 }
 
@@ -143,12 +146,16 @@ export function findingsOfSides(
       ),
       ...assessRun(record, shared),
     ])
-    return commonFindings(found, `the ${side}'s`).map((one) => {
-      const isOfCommit = side === 'candidate' && declarationOf(one.code).fault === 'subject'
+    return commonFindings(found, `the ${side}'s`).map((one): SideFinding => {
+      const isOfSubject = declarationOf(one.code).fault === 'subject'
+      const rates = ratesOf(sides, one)
+      // A commit may repair its base.
+      if (isOfSubject && !isOfMetrics(one) && rates.candidate.failed === 0)
+        return { code: 'only-in-base', message: one.message, advice: null }
       return {
         ...one,
         ...(isOfMetrics(one) && { isUnmeasured: true }),
-        ...(isOfCommit && isNew(ratesOf(sides, one)) && { isNew: true }),
+        ...(side === 'candidate' && isOfSubject && isNew(rates) && { isNew: true }),
       }
     })
   })
@@ -192,7 +199,7 @@ export function findingsOfDiscarded({ base, candidate }: Sides<SideRuns>): SideF
 
 /**
  * The sides share the machine, the adapter and our instruments. So a kind that is usually the fault of those is the commit's
- * doing too, if it keeps to the candidate. That takes more repeats, and fails no gate.
+ * doing too, if it keeps to the candidate. That takes more repeats, and is no regression.
  */
 function candidatesOwn(sides: Sides<Runs>, kinds: readonly FindingKind[]): SideFinding[] {
   const found = sides.candidate.map((record) => assessRun(record, kinds))
@@ -261,12 +268,10 @@ export function isMostlySpoiled(sides: Sides<Runs>, metric: string): boolean {
   )
 }
 
-/** A comparison also lists these among its warnings, where one of them has an older code. */
+/** A comparison also lists these among its warnings. */
 export function findingsWithAdvice(findings: readonly SideFinding[]): Finding[] {
   return findings.flatMap(({ code, message, advice }) =>
-    advice === null
-      ? []
-      : { code: code === 'not-probing' ? 'members-not-probing' : code, message, advice },
+    advice === null ? [] : { code, message, advice },
   )
 }
 
@@ -281,10 +286,8 @@ export function hasAnyMetric(run: RunRecord | undefined, ids: readonly string[])
 function unmeasuredRuns(
   runs: Runs,
   others: Runs,
-  judged: readonly string[],
+  primary: readonly string[],
 ): [RunRecord, FailedRun][] {
-  // Only saturated gossip shows its pace, so a side that lacks it has kept up.
-  const primary = judged.filter((id) => id !== 'peers.changesPerSecondMax')
   const isOurFailure = (run: RunRecord): boolean => primary.some(spoiledIn(run))
   if (runs.some((run) => hasAnyMetric(run, primary) || isOurFailure(run))) return []
   const symptom = `had no ${primary.join(' or ')}`
@@ -307,6 +310,14 @@ function silencedRuns({ base, candidate }: Sides<Runs>): [RunRecord, FailedRun][
     const symptom = `stopped reporting ${lost.join(' and ')}`
     return [[record, failure(record, 'convergence', symptom, 'the base reported them')]]
   })
+}
+
+/** A comparison has a row for this. A search follows it as a failure, or skips the commit. */
+function unansweredRuns(sides: Sides<Runs>): [RunRecord, FailedRun][] {
+  const exchange = heldExchange(sides)
+  if (exchange?.state !== 'fewer' && exchange?.state !== 'other') return []
+  const detail = `${formatPercent(exchange.candidate)} of the requests got the usual reply, against ${formatPercent(exchange.base)}`
+  return sides.candidate.map((run) => [run, failure(run, 'convergence', 'lost replies', detail)])
 }
 
 function failure(

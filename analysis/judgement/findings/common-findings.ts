@@ -22,7 +22,8 @@ export function commonFindings(
   })
 }
 
-/** Even one lower bound among the costs can hide a regression. */
+/** Even one lower bound among the costs can hide a regression. Members that probe seldom may send no packet in one short run. */
 function isDecisive(code: FindingCode): boolean {
+  if (code === 'no-packets') return false
   return declarationOf(code).fault === 'subject' || code === 'cost-unfinished'
 }

@@ -119,8 +119,5 @@ export function storedFailedRun(
 }
 
 function atTheStart(failure: StoredFailure): StoredFailure {
-  const { signature, formerSignatures } = failure
-  const timed = (name: string): string => `${name} at the start`
-  const former = formerSignatures && { formerSignatures: formerSignatures.map(timed) }
-  return { ...failure, signature: timed(signature), ...former }
+  return { ...failure, signature: `${failure.signature} at the start` }
 }

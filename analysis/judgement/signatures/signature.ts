@@ -4,10 +4,8 @@
  */
 import { reportIn, reportOf } from '../../readers/crash-report.ts'
 import type { CrashReport, MemberCrash, StackFrame } from '../../records/member-crash.ts'
-import type { MemberError } from '../../records/member-errors.ts'
 import type { MemberExit } from '../../records/member-exit.ts'
 import type { MemberViolation } from '../../records/member-violation.ts'
-import { formerExitSignature } from './former-signatures.ts'
 import { lineSignature } from './line-signature.ts'
 
 export { lineSignature }
@@ -107,12 +105,4 @@ function framesOf(failure: MemberExit | MemberCrash | MemberViolation): StackFra
   if ('lastLines' in failure) return reportOf(failure)?.frames
   if ('report' in failure) return failure.report.frames
   return failure.frames ?? reportIn(failure.lines.join('\n'))?.frames
-}
-
-/** The signatures that earlier versions gave to this failure, without their label. Stored schedules have them. */
-export function formerSignaturesOf(
-  failure: MemberExit | MemberCrash | MemberError | MemberViolation,
-): string[] {
-  const isOldExit = 'lastLines' in failure && !failure.report && !failure.memory
-  return failure.formerSignatures ?? (isOldExit ? [formerExitSignature(failure)] : [])
 }

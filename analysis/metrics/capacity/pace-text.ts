@@ -2,7 +2,7 @@
 import { formatCount, formatDurationShort, formatPercent } from '../../formatting/format.ts'
 import type { PeerChanges, PeersRecord } from '../../records/peers.ts'
 import { hasQueuedUp } from './backlog.ts'
-import { capacityOf, carriedEveryMs, isTooFast } from './pace.ts'
+import { carriedEveryMs, isTooFast } from './pace.ts'
 
 /** Two significant digits, because the capacity is an estimate. */
 export function rateText(perS: number): string {
@@ -33,7 +33,7 @@ export function loadPercent(load: number): string {
 
 /** The predicate of a sentence about gossip. Empty if no peer was replaced. */
 export function capacityText(peers: PeersRecord): string {
-  const capacity = capacityOf(peers)
+  const capacity = peers.capacityPerSecond ?? null
   if (!capacity) return ''
   return `carries ${rateText(capacity)} replacements a second at this size, so a full rollout takes at least ${fullRolloutText(peers.count, capacity)}${mixText(peers.changes)}`
 }
@@ -59,7 +59,7 @@ export function burstText({ samples }: PeersRecord): string {
 
 /** The remedy for saturated gossip. Of the scenarios, only churn is known to have `--every`. */
 export function paceAdvice(peers: PeersRecord, scenario: string | undefined): string {
-  const capacity = capacityOf(peers)
+  const capacity = peers.capacityPerSecond ?? null
   const slower = (): string => {
     if (peers.changes.updates > 0) return 'Use fewer --updates or slower changes'
     if (!capacity || !isTooFast(peers)) return 'Change fewer peers at once'

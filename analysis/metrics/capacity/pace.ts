@@ -15,10 +15,7 @@ export type Pace = { readonly departuresPerS: number; readonly updatesPerS: numb
 export type Departure = { readonly atS: number; readonly changes: PeerChanges }
 
 type RolloutFigures = Required<
-  Pick<
-    PeersRecord,
-    'capacityPerSecond' | 'changesPerSecondMax' | 'replacedPerSecond' | 'gossipLoad'
-  >
+  Pick<PeersRecord, 'capacityPerSecond' | 'replacedPerSecond' | 'gossipLoad'>
 >
 
 /** Departures within this time are a burst, which has no pace. Only the queue that it leaves is judged. */
@@ -42,22 +39,16 @@ export function rolloutFigures(
 ): RolloutFigures {
   const { departure = 0, join = 0, update = 0 } = gossipS ?? {}
   const isRollout = replacedIn(changes) > 0 && join > 0
-  const capacity = isRollout ? 1 / (departure + join) : null
-  const figures = { capacityPerSecond: capacity, changesPerSecondMax: capacity }
-  if (!isRollout || !pace) return { ...figures, replacedPerSecond: null, gossipLoad: null }
+  const capacityPerSecond = isRollout ? 1 / (departure + join) : null
+  if (!isRollout || !pace) return { capacityPerSecond, replacedPerSecond: null, gossipLoad: null }
   // Of the peers that go, only this share is replaced.
   const replacedPerS =
     (pace.departuresPerS * replacedIn(changes)) / (changes.leaves + changes.crashes)
   return {
-    ...figures,
+    capacityPerSecond,
     replacedPerSecond: replacedPerS,
     gossipLoad: pace.departuresPerS * departure + replacedPerS * join + pace.updatesPerS * update,
   }
-}
-
-/** Records of 0.8.0 have it only if gossip was saturated. */
-export function capacityOf(peers: PeersRecord | undefined): number | null {
-  return peers?.capacityPerSecond ?? peers?.changesPerSecondMax ?? null
 }
 
 export function isTooFast(peers: PeersRecord | undefined): boolean {

@@ -85,7 +85,7 @@ function newestOfEach(changes: readonly ViewChange[]): ViewChange[] {
   return [...new Map(changes.map((change) => [change.agent, change])).values()]
 }
 
-export function detectionOf(
+function detectionOf(
   crash: Outage,
   outages: readonly Outage[],
   changes: readonly ViewChange[],

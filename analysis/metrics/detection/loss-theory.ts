@@ -8,8 +8,6 @@ import type { RunRecord } from '../../records/run-record.ts'
 import { poissonInterval } from '../../statistics/poisson.ts'
 
 export type LossTheory = {
-  /** The share of packets that was lost. */
-  readonly lost: number
   readonly expected: number
   /** The range that contains the count in 95 % of such runs. */
   readonly interval: readonly [number, number]
@@ -36,5 +34,5 @@ export function lossTheory(
   const relays = Math.min(relayCount, config.nodes - 2)
   const failureProbability = (1 - deliveryRate ** 2) * (1 - deliveryRate ** 4) ** relays
   const expected = probes.sent * failureProbability
-  return { lost: loss.amount, expected, interval: poissonInterval(expected) }
+  return { expected, interval: poissonInterval(expected) }
 }

@@ -1,30 +1,16 @@
 /**
- * The expected time until a crash is first suspected, from the protocol alone. There are two models:
- *
- * - In the SWIM paper's, all members pick a random target at the same moment once per period.
- * - In ours, every member probes on its own clock, and cycles through its m = n − 1 targets in an order that is
- *   reshuffled every round. Two of its probes of the same target are then g periods apart, with
- *   P(g) = (m − |g − m|) / m² for g = 1 … 2m − 1. A crash falls at a random point within such a gap.
+ * The expected time until a crash is first suspected, from the protocol alone. In the SWIM paper, all members pick a
+ * random target at the same moment once per period. Here every member probes on its own clock, and cycles through its
+ * m = n − 1 targets in an order that is reshuffled every round. Two of its probes of the same target are then g periods
+ * apart, with P(g) = (m − |g − m|) / m² for g = 1 … 2m − 1. A crash falls at a random point within such a gap.
  *
  * A probe is known to have failed one probe interval after it began. The network is assumed to deliver instantly, and
  * agents to be healthy, so that none of them extends its timeouts.
  */
 
-/**
- * Expected periods from a crash to the end of the first period with a probe of it; n members, one of them
- * crashed.
- */
-export function paperExpectedPeriods(members: number): number {
-  return 1 / (1 - (1 - 1 / (members - 1)) ** (members - 1))
-}
-
 export type DetectionTheory = {
-  /** From the crash to the first probe of the crashed member. */
-  readonly firstProbeS: number
   /** Expected time to the first suspicion. */
   readonly firstSuspectS: number
-  /** The paper's expectation of the first suspicion, for comparison. */
-  readonly paperFirstSuspectS: number
   /** P(first suspicion ≤ t). */
   firstSuspectWithin(seconds: number): number
 }
@@ -39,11 +25,8 @@ export function detectionTheory({ members, probeIntervalS }: DetectionModel): De
   const probers = members - 1
   const survival = recurrenceSurvival(probers)
   const firstProbeS = expectedMinimum(survival, probers) * probeIntervalS
-  const firstSuspectS = firstProbeS + probeIntervalS
   return {
-    firstProbeS,
-    firstSuspectS,
-    paperFirstSuspectS: paperExpectedPeriods(members) * probeIntervalS,
+    firstSuspectS: firstProbeS + probeIntervalS,
     firstSuspectWithin: (seconds) =>
       1 - survivalAt(survival, seconds / probeIntervalS - 1) ** probers,
   }

@@ -2,6 +2,7 @@
 import { mean, median } from 'simple-statistics'
 import { followsTimer, gapsOf, randomBesideRotation } from './background-requests.ts'
 import { PAIRS_MIN } from './inferred-cycle.ts'
+import { isAbout } from './match-kinds.ts'
 import { SIZE_STEP_MAX, spreadSample } from './message-fields.ts'
 import { hasProbeType, isNamedProbe } from './message-names.ts'
 import { bytesOf, type Exchange } from './pair-kinds.ts'
@@ -38,13 +39,15 @@ export function chooseProbe(
 }
 
 /**
- * Joins the kinds that differ only because a name or a counter has another length. Their sizes are a few bytes apart, and either
- * they share one timer, or no member sends both at the same stage of the run.
+ * Joins the exchanges of one kind of request, which may have several kinds of reply, or a name or a counter of another length.
+ * Such forms are about as large, and either they share one timer, or no member sends both at the same stage of the run.
  */
 export function withFormsJoined(exchanges: readonly Exchange[]): Exchange[] {
   const kinds: Exchange[] = []
   for (const exchange of exchanges) {
-    const known = kinds.find((one) => areForms(one, exchange))
+    const known = kinds.find(
+      (one) => one.requests.includes(exchange.requests[0] as Message) || areForms(one, exchange),
+    )
     if (known === undefined) kinds.push(exchange)
     else
       kinds[kinds.indexOf(known)] = {
@@ -58,9 +61,10 @@ export function withFormsJoined(exchanges: readonly Exchange[]): Exchange[] {
 
 function areForms(a: Exchange, b: Exchange): boolean {
   const sizeOf = ({ requests }: Exchange): number => median(requests.map(({ bytes }) => bytes))
-  const isAlike =
-    Math.abs(sizeOf(a) - sizeOf(b)) <= SIZE_STEP_MAX && hasNamedProbes(a) === hasNamedProbes(b)
-  if (!isAlike || !haveSimilarDelays([a, b])) return false
+  if (!isAbout(sizeOf(a), sizeOf(b)) || hasNamedProbes(a) !== hasNamedProbes(b)) return false
+  const senders = new Set(a.requests.map(({ from }) => from))
+  if (!b.requests.some(({ from }) => senders.has(from))) return true
+  if (Math.abs(sizeOf(a) - sizeOf(b)) > SIZE_STEP_MAX || !haveSimilarDelays([a, b])) return false
   const inA = new Set(a.requests)
   const bySender = Map.groupBy(requestsOf([a, b]), ({ from }) => from)
   const changesOnce = (sent: readonly Message[]): boolean =>

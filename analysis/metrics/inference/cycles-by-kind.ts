@@ -1,6 +1,7 @@
 /** Infers probe cycles from messages whose kinds can be told apart, by their content or their size. */
 
-import { quantile } from 'simple-statistics'
+import { mean, quantile } from 'simple-statistics'
+import { gapsOf } from './background-requests.ts'
 import {
   chooseProbe,
   hasNamedProbes,
@@ -14,13 +15,14 @@ import {
   cycleOf,
   type Inference,
   PAIRS_MIN,
+  PINGS_UNANSWERED,
   type RoundTrip,
   roundTripsOf,
   UNPROVEN,
   type Vantage,
 } from './inferred-cycle.ts'
 import { pairLookalikes, type Schedule } from './lookalike-replies.ts'
-import { contradictsNames, isNamedProbe, namedAmong } from './message-names.ts'
+import { contradictsNames, isNamedProbe, namedAmong, passesOverPings } from './message-names.ts'
 import { BY_ECHO_ALONE, BY_LINK, BY_PROBER, type Exchange } from './pair-kinds.ts'
 import { arrivalOf, isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
 import { onTimer, probeTimer } from './probe-timer.ts'
@@ -33,10 +35,11 @@ export type KindInference = {
   readonly unpaired: readonly Transfer[]
 }
 
-const PINGS_UNANSWERED = 'the pings could not be paired with their acks'
 /** If fewer of the answered requests keep to a timer, members do not send one probe per period. */
 const ON_TIMER_SHARE_MIN = 0.8
 const WINDOW_NS_MIN = 2e6
+/** A reply that its echo proves is a sample even after a short period, as on a busy machine. */
+const LATE_NS_MIN = 1e9
 
 /** Undefined if no kind of message answers another. */
 export function cyclesByKind(
@@ -69,11 +72,12 @@ export function cyclesByKind(
   const isNamed = kinds.some(hasNamedProbes)
   const requests = isNamed ? namedAmong(requestsOf(kinds)) : requestsOf(kinds)
   const timed = new Set(requests)
-  if (contradictsNames(traffic.messages, isNamed ? requests.filter(isNamedProbe) : requests))
-    return result({ withheld: PINGS_UNANSWERED })
   const lacksEcho = kinds.some(({ evidence }) => evidence !== 'echo')
+  const isMisnamed = lacksEcho ? contradictsNames : passesOverPings
+  if (isMisnamed(traffic.messages, isNamed ? requests.filter(isNamedProbe) : requests))
+    return result({ withheld: PINGS_UNANSWERED })
   const inference = vantage.hasUnknownSenders
-    ? answeredCycles(requests)
+    ? answeredCycles(requests, !lacksEcho)
     : timedCycles(traffic, requests, found, { ...vantage, lacksEcho })
   if ('withheld' in inference) return result(inference)
   const otherKinds = [
@@ -88,11 +92,13 @@ function pairsOf({ pairs }: Exchange): RoundTrip[] {
 }
 
 /** The recipient of a reply is the prober, even if the request's sender is unknown. */
-function answeredCycles(requests: readonly Message[]): Inference {
+function answeredCycles(requests: readonly Message[], areCertain: boolean): Inference {
   const cycles = requests.flatMap((one) =>
     one.reply ? { ...cycleOf(one, []), prober: one.reply.to } : [],
   )
-  return { cycles, periodNs: null, undecided: [] }
+  const open = requests.filter(isUnpaired).map(({ transfer }) => transfer)
+  const [unanswered, undecided] = areCertain ? [open, []] : [[], open]
+  return { cycles, periodNs: null, undecided, unanswered }
 }
 
 /** Adds the indirect probes and timeouts, if each member sends one of `requests` per period. */
@@ -106,20 +112,27 @@ function timedCycles(
   if (delaysNs.length < PAIRS_MIN) return { withheld: PINGS_UNANSWERED }
   const usualNs = quantile(delaysNs, 0.75)
   const windowNs = Math.max(WINDOW_NS_MIN, 4 * usualNs)
+  // Given longer, a member sends requests of its own anyway.
+  const relayNs = Math.min(windowNs, mean([0, ...gapsOf(requests)]) / 16)
   const ofKind = new Set(requests)
-  const relays = findRelays(traffic, (one) => ofKind.has(one), windowNs)
+  const relays = findRelays(traffic, (one) => ofKind.has(one), relayNs)
   const indirect = new Set([...relays.values()].flat().flatMap((one) => [one.request, one.ping]))
   const unrelayed = requests.filter((one) => !indirect.has(one))
   const own = unrelayed.filter(({ from }) => from === (observer ?? from))
   const answered = own.filter(({ reply }) => reply !== undefined)
   const schedule = scheduleOf(own)
-  if (schedule === undefined || schedule.periodNs < 2 * usualNs) return answeredCycles(answered)
+  if (schedule === undefined || schedule.periodNs < 2 * usualNs) {
+    // Without an echo or a name, a message of the requests' kind may be gossip.
+    const all = requests.filter(({ from }) => from === (observer ?? from))
+    return answeredCycles(all, !lacksEcho || all.every(isNamedProbe))
+  }
   const hasLookalikes = pairLookalikes(traffic, unrelayed, schedule)
   const direct = own.filter(({ isReply }) => !isReply)
   // A reply may have taken the tick of a probe.
   const { periodNs, ticks } = (hasLookalikes && scheduleOf(direct)) || schedule
+  const lateNs = lacksEcho ? periodNs : Math.max(periodNs, LATE_NS_MIN)
   const isLate = (one: Message): boolean =>
-    one.reply !== undefined && one.reply.sentNs - arrivalOf(one) > periodNs
+    one.reply !== undefined && one.reply.sentNs - arrivalOf(one) > lateNs
   const failed = [...ticks].filter((one) => one.reply === undefined || (lacksEcho && isLate(one)))
   const undecided = new Set(
     failed.filter(mayHaveReply(traffic, answered, found, { windowNs, periodNs })),

@@ -8,6 +8,7 @@
  * 3. A failed ping, followed by a message to a third member that at once writes to the target, is an indirect probe.
  */
 
+import { median } from 'simple-statistics'
 import { backgroundRequests } from './background-requests.ts'
 import { findRelays } from './find-relays.ts'
 import { areRepliesEarly, areTimersInPhase } from './in-phase.ts'
@@ -117,15 +118,25 @@ export function cyclesByTime(transfers: readonly Transfer[], vantage: Vantage = 
     return { withheld: AMBIGUOUS }
   const pairs = observer === undefined ? promptlyAnswered : answered
   if (
+    // Two timers keep their distance as steadily as a slow reply does.
+    (traffic.bySender.size === 2 && !observer && window.typicalNs > timer.periodNs / 16) ||
     areRepliesEarly(traffic, delivered, windowNs) ||
     areTimersInPhase(traffic, pairs, { ...timer, isOnTimer, observer })
   ) {
     return { withheld: IN_PHASE }
   }
-  pairLateReplies(traffic, requests, timer.periodNs * (isOnTimer ? 0.9 : 0.5))
+  const replyScoreMin = median(promptlyAnswered.flatMap(({ reply }) => reply?.replyScore ?? [])) / 3
+  pairLateReplies(traffic, requests, timer.periodNs * (isOnTimer ? 0.9 : 0.5), replyScoreMin)
   if (contradictsNames(traffic.messages, requests)) return { withheld: AMBIGUOUS }
   const unanswered = requests.filter((one) => one.reply === undefined && !relays.has(one))
-  const undecided = new Set(unanswered.filter(mayBeMispaired(traffic, requests, timer.periodNs)))
+  // Two requests that cross, and are both lost, look like a pair. Only the size of its reply is unusual.
+  const crossed = requests.flatMap((one) =>
+    one.reply && one.reply.replyScore < replyScoreMin && likeness(one.reply) >= REQUEST_LIKENESS
+      ? [one, one.reply]
+      : [],
+  )
+  const mispaired = unanswered.filter(mayBeMispaired(traffic, requests, timer.periodNs))
+  const undecided = new Set([...mispaired, ...crossed])
   if (undecided.size > UNDECIDED_SHARE_MAX * requests.length) return { withheld: UNPROVEN }
   return {
     undecided: [...undecided].map(({ transfer }) => transfer),
@@ -253,10 +264,13 @@ function withCrossingsUndone(
  * Pairs unanswered requests with later unpaired messages whose size is typical of replies. Without these slow replies,
  * the tail of the RTT distribution would be missing.
  */
-function pairLateReplies(traffic: Traffic, requests: readonly Message[], withinNs: number): void {
+function pairLateReplies(
+  traffic: Traffic,
+  requests: readonly Message[],
+  withinNs: number,
+  scoreMin: number,
+): void {
   const knownRequests = new Set(requests)
-  const scores = requests.flatMap(({ reply }) => reply?.replyScore ?? []).sort((a, b) => a - b)
-  const scoreMin = (scores[scores.length >> 1] ?? 1) / 3
   for (const request of requests) {
     if (request.reply !== undefined) continue
     request.reply = traffic

@@ -44,8 +44,11 @@ const STRENGTH: Readonly<Record<Exchange['evidence'], number>> = {
 const CRITERIA: readonly Criterion[] = [
   (all) => sum(all.map((one) => (namedSides(one.pairs) === 2 ? one.pairs.length : 0))),
   (all) => sum(all.map((one) => weightOf(one, all))),
+  // A field that joins gossip to the requests makes them seem lost.
+  (all) =>
+    sum(all.map(({ pairs }) => pairs.length)) / sum(requestKinds(all).map(({ length }) => length)),
   // A field that joins two kinds of request hides their timers.
-  (all) => sum(all.map(({ requests }) => timerTicks(requests))),
+  (all) => sum(requestKinds(all).map(timerTicks)),
   // A field that splits one kind explains no more with more exchanges.
   (all) => 1 / all.length,
 ]
@@ -70,7 +73,11 @@ export function findExchanges(
         .filter((one) => one !== requests)
         .flatMap((replies) => pairKinds(requests, replies) ?? []),
     )
-    return { typeOf, ...withoutRivals(withoutOneWayReplies(candidates)) }
+    const asked = withoutOneWayReplies(candidates)
+    const { exchanges, contested } = withoutRivals(asked)
+    const rivals = candidates.filter((one) => !one.isEchoWeak || asked.includes(one))
+    const preceded = exchanges.filter((one) => rivals.some((rival) => echoesSooner(rival, one)))
+    return { typeOf, exchanges, contested: new Set([...contested, ...preceded]) }
   }
   const trials: Trial[] = []
   for (const typeOf of typeFields(traffic.messages, fields)) {
@@ -92,10 +99,19 @@ export function findExchanges(
  * Pairs count for more if they are clear and well proven. They count for less if many replies are left over, because the
  * field has then mixed several kinds, such as Pekko's heartbeats and handshakes.
  */
-function weightOf({ pairs, replies, evidence }: Exchange, all: readonly Exchange[]): number {
+function weightOf(exchange: Exchange, all: readonly Exchange[]): number {
+  const { pairs, replies, evidence, isEchoWeak } = exchange
   const askedCount = sum(all.map((one) => (one.replies === replies ? one.pairs.length : 0)))
   const askedShare = askedCount / replies.length
-  return (pairs.length + clearCount(pairs)) * (1 + STRENGTH[evidence]) * askedShare
+  return (
+    (pairs.length + clearCount(pairs)) *
+    (1 + STRENGTH[isEchoWeak ? 'prompt-reply' : evidence]) *
+    askedShare
+  )
+}
+
+function requestKinds(all: readonly Exchange[]): (readonly Message[])[] {
+  return [...new Set(all.map(({ requests }) => requests))]
 }
 
 /** No other field can do better if nearly all messages pair up, and the requests are sent one per period. */
@@ -124,16 +140,23 @@ function withoutOneWayReplies(candidates: readonly Exchange[]): Exchange[] {
 /** Gives each message to the exchange with the best claim to it. Gossip that accompanies a ping also precedes its ack. */
 function withoutRivals(candidates: readonly Exchange[]): Omit<Exchanges, 'typeOf'> {
   // The third message of a handshake follows a reply, which does not make that reply a request.
-  const startsWithReply = ({ requests, replies }: Exchange): boolean =>
-    candidates.some(
+  const follows = (
+    earlier: readonly Exchange[],
+    { requests, replies, evidence }: Exchange,
+  ): boolean =>
+    earlier.some(
       (other) =>
         other.replies === requests &&
         other.requests !== replies &&
-        other.evidence !== 'steady-delay' &&
+        STRENGTH[other.evidence] >= Math.max(STRENGTH['prompt-reply'], STRENGTH[evidence]) &&
         other.pairs.length > requests.length / 2,
     )
+  const openings = candidates.filter((one) => !follows(candidates, one))
   const ranked = candidates
-    .filter((one) => !startsWithReply(one) || namedSides(one.pairs) === 2)
+    .filter(
+      (one) =>
+        !follows(openings.length > 0 ? openings : candidates, one) || namedSides(one.pairs) === 2,
+    )
     .map((exchange) => ({
       exchange,
       rank: 3 * STRENGTH[exchange.evidence] + namedSides(exchange.pairs),
@@ -184,5 +207,19 @@ function compareFit(a: Exchange, b: Exchange): number {
 }
 
 function contests(loser: Exchange, winner: Exchange): boolean {
-  return haveEqualCounts(loser, winner) && Math.abs(loser.delayNs - winner.delayNs) > TOGETHER_NS
+  const leadNs = winner.delayNs - loser.delayNs
+  // A value that comes back twice is answered by the first message.
+  return (
+    haveEqualCounts(loser, winner) &&
+    (winner.evidence === 'echo' ? leadNs : Math.abs(leadNs)) > TOGETHER_NS
+  )
+}
+
+/** Gossip that counts in step with the requests seems to echo them, and has more pairs than the replies of a lossy member. */
+function echoesSooner(rival: Exchange, winner: Exchange): boolean {
+  const isSooner = rival.evidence === 'echo' && rival.delayNs + TOGETHER_NS < winner.delayNs
+  if (!winner.isEchoWeak || !isSooner) return false
+  // An error answers other requests than the acks do.
+  const answered = new Set(winner.pairs.map(({ request }) => request))
+  return rival.pairs.filter(({ request }) => answered.has(request)).length > rival.pairs.length / 2
 }

@@ -87,10 +87,15 @@ function withOtherForms(
     !byProber.get(from)?.some(({ request }) => Math.abs(request.sentNs - sentNs) < periodNs / 4)
   // Time and size cannot show a timeout where the kinds have found what may be a reply.
   const mayBeAnswered = new Set(byKind.undecided)
+  const asked = new Set([...byKind.cycles.map(({ request }) => request), ...byKind.undecided])
+  const replySizes = new Set(known.map(({ reply }) => reply?.bytes))
+  // A known request's reply of the usual size would have been found by its kind, so such a message is gossip.
+  const isOtherForm = (request: Transfer, reply: Transfer): boolean =>
+    unpaired.has(reply) && !(asked.has(request) && replySizes.has(reply.bytes))
   const added = byTime.cycles.filter(
     ({ request, reply }) =>
       unpaired.has(request) &&
-      (reply ? unpaired.has(reply) : !mayBeAnswered.has(request)) &&
+      (reply ? isOtherForm(request, reply) : !mayBeAnswered.has(request)) &&
       isInGap(request),
   )
   if (disagreed.length >= Math.min((1 - AGREEMENT_MIN) * known.length, answered(added).length / 4))

@@ -31,6 +31,8 @@ export type Cycles = {
   readonly periodNs: number | null
   /** Requests for which neither a reply nor its absence can be shown. They are not in `cycles`. */
   readonly undecided: readonly Transfer[]
+  /** The requests without a reply, if they are known although the period is not. */
+  readonly unanswered?: readonly Transfer[]
   /** Replies echo nothing, so only their timing links them to the requests. */
   readonly areRepliesAssumed?: boolean
   /** The round trips of each other kind of request. */
@@ -50,6 +52,8 @@ export type Vantage = {
   readonly reportedNs?: ReadonlySet<number>
 }
 
+export const PINGS_UNANSWERED = 'the pings could not be paired with their acks'
+export const NOT_ANSWERED = 'the requests that earlier runs have timed got no replies'
 /** Fewer pairs of request and reply could be a coincidence. */
 export const PAIRS_MIN = 8
 export const UNPROVEN = 'replies echo nothing of their requests, and could belong to more than one'

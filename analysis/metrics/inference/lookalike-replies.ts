@@ -69,7 +69,8 @@ function isOnTimer(
 ): boolean {
   const reachNs = TICK_DISTANCE_MAX * periodNs
   const near = sentBetween(sendersOthers, sentNs - reachNs, sentNs + reachNs)
-  if (near.length === 0) return false
+  // If most requests are lost, a sender's other ones may be too far away to rule its timer out.
+  if (near.length === 0) return sendersOthers.length > 0
   const periods = Math.min(...near.map((one) => Math.abs(one.sentNs - sentNs))) / periodNs
   return Math.abs(periods - Math.max(1, Math.round(periods))) <= TICK_TOLERANCE
 }

@@ -51,22 +51,41 @@ export function contentFields(messages: readonly Message[]): Field[] {
       (one) =>
         one.transfer.content?.at(offset)?.charCodeAt(0),
   )
-  const text = contents.join('')
-  const isText = text.replace(/[ -~\s]+/g, '').length < 0.1 * text.length
-  return isText
-    ? [
-        ...numbered.slice(0, 2),
-        ...bytes.slice(0, 1),
-        ...labelled,
-        ...numbered.slice(2),
-        ...bytes.slice(1),
-      ]
-    : [...bytes, ...labelled]
+  if (!isText(contents)) return [...bytes, ...labelled]
+  // A number is read whole. One of its digits would pass for a type, and the others for an echo.
+  const numbers = [0, 1, 2, 3].map((index) =>
+    wordField(`^\\D*(?:\\d+\\D+){${index}}`, '\\d[\\da-f]*'),
+  )
+  const letters = bytes.slice(1).map(
+    (field): Field =>
+      (one) => {
+        const code = field(one) as number
+        return code >= 0x30 && code <= 0x39 ? 0x30 : code
+      },
+  )
+  return [
+    ...numbered.slice(0, 2),
+    ...bytes.slice(0, 1),
+    ...labelled,
+    ...numbered.slice(2),
+    ...numbers,
+    ...letters,
+  ]
 }
 
-function wordField(prefix: string): Field {
-  const pattern = new RegExp(`${prefix}(${WORD}+)`)
-  return ({ transfer }) => pattern.exec(transfer.content ?? '')?.[1]
+export function isText(contents: readonly string[]): boolean {
+  const text = contents.join('')
+  return text.replace(/[ -~\s]+/g, '').length < 0.1 * text.length
+}
+
+function wordField(prefix: string, word = `${WORD}+`): Field {
+  const pattern = new RegExp(`${prefix}(${word})`)
+  // Each trial of a type reads the same messages again.
+  const values = new Map<Message, FieldValue>()
+  return (one) => {
+    if (!values.has(one)) values.set(one, pattern.exec(one.transfer.content ?? '')?.[1])
+    return values.get(one)
+  }
 }
 
 /** A field that has one value for sizes that differ by only a few bytes. */
@@ -97,7 +116,7 @@ export function typeFields(messages: readonly Message[], fields: readonly Field[
   const consider = (field: Field): void => {
     if (hasManyValues(field)) return
     const values = sample.map(field)
-    const kinds = largestGroups(sample, field, KINDS_MAX).filter(isSharedByMembers)
+    const kinds = withoutAddresses(largestGroups(sample, field, KINDS_MAX))
     if (kinds.length < 2 || kinds.flat().length < TYPED_SHARE_MIN * sample.length) return
     // The high digits of a clock or counter have few values too, but those follow each other and do not alternate.
     const changes = values.filter((value, at) => value !== values[at - 1]).length
@@ -118,14 +137,29 @@ export function typeFields(messages: readonly Message[], fields: readonly Field[
   for (const field of rare) if (byDivision.size < TYPE_FIELDS_MAX) consider(field)
   consider(similarSize(messages))
   consider(({ bytes }) => bytes)
+  // A ping and its pong may differ only in who opened their connection.
+  if (byDivision.size === 0) consider(({ transfer }) => Number(transfer.isFromServer))
   return [...byDivision.values()]
 }
 
-/** A value that only one member sends, or only one receives, is a name or an address. */
-function isSharedByMembers(messages: readonly Message[]): boolean {
-  return (['from', 'to'] as const).every((end) =>
-    messages.some((one) => one[end] === UNKNOWN_MEMBER || one[end] !== messages[0]?.[end]),
-  )
+/** Values that each belong to another sender, or to another recipient, are names or addresses. Those of one hub are not. */
+function withoutAddresses(kinds: Message[][]): Message[][] {
+  const addresses = (['from', 'to'] as const).flatMap((end) => {
+    const ofOneMember = kinds.filter((kind) =>
+      kind.every((one) => one[end] !== UNKNOWN_MEMBER && one[end] === kind[0]?.[end]),
+    )
+    const byMember = Map.groupBy(ofOneMember, ([first]) => first?.[end])
+    // Beside a shared value, or two that one member uses in turn, they may also be those of a prober and its target.
+    const hasTypes = ofOneMember.length < kinds.length || [...byMember.values()].some(overlapInTime)
+    return byMember.size > (hasTypes ? 2 : 1) ? ofOneMember : []
+  })
+  return kinds.filter((kind) => !addresses.includes(kind))
+}
+
+function overlapInTime([a = [], b = []]: readonly Message[][]): boolean {
+  const beginsBeforeEnd = (one: Message[], other: Message[]): boolean =>
+    (one[0]?.sentNs ?? 0) < (other.at(-1)?.sentNs ?? 0)
+  return beginsBeforeEnd(a, b) && beginsBeforeEnd(b, a)
 }
 
 export function largestGroups<Item>(

@@ -47,7 +47,7 @@ export function isNamedProbe({ transfer }: Pick<Message, 'transfer'>): boolean {
 
 /**
  * The requests that call themselves probes. A binary counter just after the name can be a letter, and so hide it. Such a request still
- * has the name in its usual place, and the usual size.
+ * has the name in its usual place, and the usual size. A member that never uses the name keeps all its requests.
  */
 export function namedAmong(requests: readonly Message[]): Message[] {
   const named = new Set(requests.filter(isNamedProbe))
@@ -55,7 +55,8 @@ export function namedAmong(requests: readonly Message[]): Message[] {
   const name = PROBE_NAME.exec([...named].at(-1)?.transfer.content ?? '')
   const hasHiddenName = ({ bytes, transfer: { content = '' } }: Message): boolean =>
     name !== null && sizes.has(bytes) && content.startsWith(name[0], name.index)
-  return requests.filter((one) => named.has(one) || hasHiddenName(one))
+  const senders = new Set([...named].map(({ from }) => from))
+  return requests.filter((one) => named.has(one) || hasHiddenName(one) || !senders.has(one.from))
 }
 
 export function hasProbeName(content: string): boolean {
@@ -77,15 +78,21 @@ export function namedSides(
   )
 }
 
-/** Whether some messages call themselves pings or acks, while others were taken for the probes or their replies. */
+/** Whether some messages call themselves pings, while others were taken for the probes. */
+export function passesOverPings(messages: readonly Message[], probes: readonly Message[]): boolean {
+  return lack(probes, isNamedProbe) && messages.filter(isNamedProbe).length >= NAMED_COUNT_MIN
+}
+
+function lack(chosen: readonly Message[], isNamed: (one: Message) => boolean): boolean {
+  return chosen.filter(isNamed).length < NAMED_SHARE_MIN * chosen.length
+}
+
+/** The same for pings or acks. It is for pairs that no echo proves. */
 export function contradictsNames(
   messages: readonly Message[],
   probes: readonly Message[],
 ): boolean {
-  const lack = (chosen: readonly Message[], isNamed: (one: Message) => boolean): boolean =>
-    chosen.filter(isNamed).length < NAMED_SHARE_MIN * chosen.length
-  if (lack(probes, isNamedProbe) && messages.filter(isNamedProbe).length >= NAMED_COUNT_MIN)
-    return true
+  if (passesOverPings(messages, probes)) return true
   const replies = probes.flatMap(({ reply }) => reply ?? [])
   const acks = messages.filter(isNamedAck)
   // A reply may call itself a ping too, but not while acks that do not are left over.

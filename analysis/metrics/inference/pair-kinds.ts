@@ -2,7 +2,8 @@
  * Tests whether one kind of message answers another, and pairs them. A reply belongs to the request whose value it
  * echoes. If replies echo nothing, they answer the requests in order.
  */
-import { median, quantileSorted } from 'simple-statistics'
+import { median, quantileSorted, sum } from 'simple-statistics'
+import { firstWhere } from '../../statistics/first-where.ts'
 import { followsTimer } from './background-requests.ts'
 import { EARLY_SHARE_MAX } from './in-phase.ts'
 import { PAIRS_MIN, responseNs } from './inferred-cycle.ts'
@@ -44,16 +45,18 @@ type Pairing = {
   /** Sorted. */
   readonly delaysNs: readonly number[]
   readonly echo: Echo | undefined
+  /** The echoed values are new on their links. */
+  readonly isNew: boolean
 }
 
-const [SAMPLE_SIZE, CANDIDATES_MAX, CHANGING_FIELDS_MAX] = [24, 8, 32]
+const [SAMPLE_SIZE, CANDIDATES_MAX, CHANGING_FIELDS_MAX] = [24, 12, 32]
 const ANSWERED_SHARE_MIN = 0.65
 /** The other replies may be forwarded acks, or answer another kind of request. */
 const PAIRED_REPLY_SHARE_MIN = 0.4
 /** A true echo finds nearly all the pairs that their order finds. */
 const ECHOED_SHARE_MIN = 0.8
 const COMMON_SHARE_MIN = 0.25
-const UNIQUE_SHARE_MIN = 0.95
+const [UNIQUE_SHARE_MIN, NEW_SHARE_MIN, DIGITS_MAX] = [0.95, 0.85, 16]
 /** The last digit of a clock also wraps around. */
 const RISING_SHARE_MIN = 0.8
 /** A prompt reply takes at most this share of the mean time between two such messages on its route. */
@@ -116,33 +119,35 @@ function changingFields(messages: readonly Message[], fields: readonly Field[]):
     link.slice(1).map((one, at) => [link[at] as Message, one] as const),
   )
   const sample = spreadSample(successive, SAMPLE_SIZE)
+  const some = spreadSample(messages, 2 * SAMPLE_SIZE)
   const changes = (field: Field): boolean => {
     let repeats = 0
     return sample.every(([a, b]) => field(a) !== field(b) || ++repeats <= sample.length / 4)
   }
-  return fields
-    .filter(changes)
-    .map((field) => ({ field, valueCount: new Set(sample.flat().map(field)).size }))
-    .filter(({ valueCount }) => valueCount >= PAIRS_MIN)
-    .slice(0, CHANGING_FIELDS_MAX)
-    .sort((a, b) => b.valueCount - a.valueCount)
-    .map(({ field }) => field)
+  const found: { field: Field; valueCount: number }[] = []
+  for (const field of fields) {
+    const valueCount = changes(field) ? new Set(some.map(field)).size : 0
+    if (valueCount >= PAIRS_MIN) found.push({ field, valueCount })
+    if (found.length === CHANGING_FIELDS_MAX) break
+  }
+  return found.sort((a, b) => b.valueCount - a.valueCount).map(({ field }) => field)
 }
 
-/** Undefined unless `replies` answer `requests`. */
+/** Undefined unless `replies` answer `requests`. Their order and timing count only if they echo nothing, or what may be a clock. */
 export function pairKinds(requests: Kind, replies: Kind): Exchange | undefined {
-  if (replies.messages.length < ANSWERED_SHARE_MIN * requests.answerable.length) return undefined
   const echo = findEcho(requests, replies)
   const byEcho = echo && exchangeOf(requests, replies, echo)
-  if (requests.routing === BY_ECHO_ALONE) return byEcho
+  const echoed = byEcho?.pairs.length ?? 0
+  const possible = Math.min(requests.answerable.length, replies.messages.length)
+  const isProven = byEcho?.isEchoWeak === false && echoed >= ECHOED_SHARE_MIN * possible
+  if (requests.routing === BY_ECHO_ALONE || isProven) return byEcho
   const inOrder = exchangeOf(requests, replies, undefined)
-  if (byEcho?.isEchoWeak && byEcho.pairs.length < ECHOED_SHARE_MIN * (inOrder?.pairs.length ?? 0))
-    return inOrder
   if (byEcho === undefined || inOrder?.evidence !== 'prompt-reply') return byEcho ?? inOrder
   // A clock in both messages looks like an echo, but would lose the slow replies.
-  return byEcho.pairs.length < clearCount(inOrder.pairs) && isSubset(byEcho.pairs, inOrder.pairs)
-    ? inOrder
-    : byEcho
+  const isClock =
+    echoed < ECHOED_SHARE_MIN * inOrder.pairs.length ||
+    (echoed < clearCount(inOrder.pairs) && isSubset(byEcho.pairs, inOrder.pairs))
+  return isClock ? inOrder : byEcho
 }
 
 function isSubset(some: readonly Pair[], all: readonly Pair[]): boolean {
@@ -150,32 +155,52 @@ function isSubset(some: readonly Pair[], all: readonly Pair[]): boolean {
   return some.every(({ request, reply }) => (replies.get(request) ?? reply) === reply)
 }
 
-/** The two fields whose values most often agree between a request and one of the next replies on its route. */
+/**
+ * The two fields whose values most often agree between neighbours on a route. The search starts from the rarer kind, because any
+ * share of the requests may be lost, and one kind of reply may serve several kinds of request.
+ */
 function findEcho(requests: Kind, replies: Kind): Echo | undefined {
-  const sample = spreadSample(requests.answerable, SAMPLE_SIZE)
-  const candidates = sample.map((request) => {
-    const onRoute = replies.asReplies.get(requests.routing.ofRequest(request)) ?? []
+  const areRepliesRarer = replies.messages.length < requests.answerable.length
+  const [rarer, other] = areRepliesRarer ? [replies, requests] : [requests, replies]
+  const { ofRequest, ofReply } = requests.routing
+  const requestsBefore = (reply: Message): Message[] => {
+    const onRoute = requests.asRequests.get(ofReply(reply)) ?? []
+    const end = firstWhere(0, onRoute.length, (at) => arrivalOf(onRoute[at]) > reply.sentNs)
+    return onRoute.slice(Math.max(0, end - CANDIDATES_MAX), end).reverse()
+  }
+  const repliesAfter = (request: Message): Message[] => {
+    const onRoute = replies.asReplies.get(ofRequest(request)) ?? []
     return sentBetween(onRoute, arrivalOf(request), Number.POSITIVE_INFINITY, CANDIDATES_MAX)
-  })
-  const returned = replies.changingFields.map((inReply, at) => ({
-    inReply,
-    values: candidates.map((next) => next.map((one) => replies.valuesOf(one)[at])),
+  }
+  // The first replies and the last requests may have their partners outside the capture.
+  const count = Math.ceil(0.75 * Math.min(replies.messages.length, requests.answerable.length))
+  const inner = areRepliesRarer
+    ? replies.messages.slice(-count)
+    : requests.answerable.slice(0, count)
+  const sample = spreadSample(inner, SAMPLE_SIZE)
+  const neighbours = sample
+    .map(areRepliesRarer ? requestsBefore : repliesAfter)
+    .map((near) => near.map((one) => other.valuesOf(one)))
+  const columns = other.changingFields.map((field, at) => ({
+    field,
+    values: neighbours.map((near) => near.map((values) => values[at])),
   }))
-  let best: Echo | undefined
+  let best: [Field, Field] | undefined
   let missesToBeat = (1 - ANSWERED_SHARE_MIN) * sample.length
-  for (const [at, inRequest] of requests.changingFields.entries()) {
-    const sent = sample.map((one) => requests.valuesOf(one)[at])
-    for (const { inReply, values } of returned) {
-      const misses = countMisses(sent, values, missesToBeat)
+  for (const [at, own] of rarer.changingFields.entries()) {
+    const wanted = sample.map((one) => rarer.valuesOf(one)[at])
+    for (const { field, values } of columns) {
+      const misses = countMisses(wanted, values, missesToBeat)
+      if (misses >= missesToBeat) continue
+      best = areRepliesRarer ? [field, own] : [own, field]
       // Later fields have fewer values, which also agree by chance, so they must be clearly better.
-      if (misses < missesToBeat)
-        [best, missesToBeat] = [{ inRequest, inReply }, misses - sample.length / 8]
+      missesToBeat = misses - sample.length / 8
     }
   }
-  return best
+  return best && { inRequest: best[0], inReply: best[1] }
 }
 
-/** How many sent values are not among those returned after them. It stops counting at `missesMax`. */
+/** How many values are not among those of their neighbours. It stops counting at `missesMax`. */
 function countMisses(
   sent: readonly FieldValue[],
   returned: readonly (readonly FieldValue[])[],
@@ -185,14 +210,21 @@ function countMisses(
   for (let at = 0; at < sent.length && misses < missesMax; at++) {
     const order = sent[at] === undefined ? -1 : (returned[at]?.indexOf(sent[at]) ?? -1)
     // A single digit soon recurs by chance, so a match with a later reply is worth a little less.
-    misses += order < 0 ? 1 : order / (2 * CANDIDATES_MAX)
+    misses += order < 0 ? 1 : order / (4 * CANDIDATES_MAX)
   }
   return misses
 }
 
 function exchangeOf(requests: Kind, replies: Kind, echo: Echo | undefined): Exchange | undefined {
-  const pairsMin = Math.max(PAIRS_MIN, ANSWERED_SHARE_MIN * requests.answerable.length)
-  if (requests.messages.length < pairsMin) return undefined
+  const isNew = echo !== undefined && isNewOnLinks(requests, echo.inRequest)
+  const isNamed =
+    namedSides([
+      { request: requests.messages[0] as Message, reply: replies.messages[0] as Message },
+    ]) === 2
+  // Any two kinds have some pairs by chance, so without such proof most requests must have a reply.
+  const shareMin = isNew || isNamed ? 0 : ANSWERED_SHARE_MIN
+  const pairsMin = Math.max(PAIRS_MIN, shareMin * requests.answerable.length)
+  if (replies.messages.length < pairsMin) return undefined
   const routes = [...requests.asRequests].map(([route, sent]) => ({
     requests: sent,
     replies: replies.asReplies.get(route) ?? [],
@@ -201,13 +233,14 @@ function exchangeOf(requests: Kind, replies: Kind, echo: Echo | undefined): Exch
   const pairs = found.filter(({ request, reply }) => request.to !== reply.to)
   if (pairs.length < pairsMin) return undefined
   const delaysNs = pairs.map(responseNs).sort((a, b) => a - b)
-  const evidence = evidenceOf({ requests, replies, pairs, delaysNs, echo })
+  const evidence = evidenceOf({ requests, replies, pairs, delaysNs, echo, isNew })
   const delayNs = quantileSorted(delaysNs, 0.5)
   if (evidence === undefined) return undefined
+  // Gossip among the requests must not make a counter look less like a clock, or a field that joins them would win.
+  const answered = pairs.map(({ request }) => request).sort((a, b) => a.sentNs - b.sentNs)
   const isEchoWeak =
     echo !== undefined &&
-    (risesWithTime(requests.messages, echo.inRequest) ||
-      hasCommonValue(requests.messages, echo.inRequest))
+    (risesWithTime(answered, echo.inRequest) || hasCommonValue(requests.messages, echo.inRequest))
   return {
     requests: requests.messages,
     replies: replies.messages,
@@ -225,6 +258,23 @@ function pairByEcho({ requests, replies }: Route, { inRequest, inReply }: Echo):
   )
 }
 
+/** Whether the field has more values than a digit, and a link's latest requests repeat hardly any. A single byte wraps around. */
+function isNewOnLinks({ asRequests, messages }: Kind, field: Field): boolean {
+  const latest = [...asRequests.values()].map((sent) => sent.slice(-SAMPLE_SIZE).map(field))
+  const newCount = sum(latest.map((values) => new Set(values).size))
+  const { size } = new Set(messages.slice(-8 * SAMPLE_SIZE).map(field))
+  return size > DIGITS_MAX && newCount >= NEW_SHARE_MIN * latest.flat().length
+}
+
+/** Messages on two timers keep a distance that depends on their link. The delays of replies vary on a link as they do between links. */
+function followTimers(pairs: readonly Pair[], lowNs: number, highNs: number): boolean {
+  const byLink = Map.groupBy(pairs, ({ request }) => BY_LINK.ofRequest(request))
+  const changesNs = [...byLink.values()].flatMap((link) =>
+    link.slice(1).map((one, at) => Math.abs(responseNs(one) - responseNs(link[at] as Pair))),
+  )
+  return highNs > 1.05 * lowNs && median([0, ...changesNs]) < (highNs - lowNs) / 8
+}
+
 function hasCommonValue(messages: readonly Message[], field: Field): boolean {
   const [commonest = []] = largestGroups(messages, field, 1)
   return commonest.length > COMMON_SHARE_MIN * messages.length
@@ -237,43 +287,37 @@ function risesWithTime(messages: readonly Message[], field: Field): boolean {
 }
 
 /** Why the pairs are more than coincidence, if they are. Any two kinds of message can be paired somehow. */
-function evidenceOf({
-  requests,
-  replies,
-  pairs,
-  delaysNs,
-  echo,
-}: Pairing): Exchange['evidence'] | undefined {
+function evidenceOf(pairing: Pairing): Exchange['evidence'] | undefined {
+  const { requests, replies, pairs, delaysNs, echo, isNew } = pairing
   const [lowNs, highNs] = [quantileSorted(delaysNs, 0.25), quantileSorted(delaysNs, 0.75)]
+  // On a single link, two timers are often close by chance.
+  const [busiest = []] = largestGroups(pairs, ({ request }) => BY_LINK.ofRequest(request), 1)
+  const isOneLink = busiest.length > 0.8 * pairs.length
   const gapNs = Math.min(requests.gapNs, replies.gapNs)
+  const promptNs = (PROMPT_SHARE_MAX * gapNs) / (isOneLink ? 8 : 1)
   const replyShare = pairs.length / replies.messages.length
   const isSteady =
     highNs <= Math.min(STEADY_SPREAD_MAX * lowNs, STEADY_GAPS_MAX * gapNs) &&
     replyShare >= ANSWERED_SHARE_MIN
-  const isPrompt = highNs < PROMPT_SHARE_MAX * gapNs
-  if (earlyCount(requests, replies, pairs, 4 * highNs) > EARLY_SHARE_MAX * pairs.length)
-    return undefined
-  if (echo !== undefined) {
-    // Counters and clocks of different members agree by themselves. Values that no two requests share need no further proof.
-    const values = new Set(pairs.map(({ request }) => echo.inRequest(request)))
-    const isUnique = values.size >= Math.max(SAMPLE_SIZE, UNIQUE_SHARE_MIN * pairs.length)
-    return isUnique || isPrompt || isSteady ? 'echo' : undefined
-  }
+  const isPrompt = highNs < promptNs
+  // Values that no two requests share need no further proof. Counters of different members also agree by themselves.
+  const { size: valueCount } = new Set(echo && pairs.map(({ request }) => echo.inRequest(request)))
+  if (valueCount >= Math.max(DIGITS_MAX, UNIQUE_SHARE_MIN * pairs.length)) return 'echo'
+  if (earlyCount(pairing, 4 * highNs) > EARLY_SHARE_MAX * pairs.length) return undefined
+  if (echo !== undefined)
+    return isPrompt || ((isNew || isSteady) && !followTimers(pairs, lowNs, highNs))
+      ? 'echo'
+      : undefined
   if (replyShare < PAIRED_REPLY_SHARE_MIN) return undefined
   const looksLikeProbe = namedSides(pairs) === 2 || (isSteady && followsTimer(requests.messages))
   if (isPrompt && looksLikeProbe) return 'prompt-reply'
   // Rare kinds of gossip come in episodes, and so follow each other much sooner than their own rates suggest.
-  if (highNs < (PROMPT_SHARE_MAX / 2) * Math.min(gapNs, replies.anyGapNs)) return 'prompt-reply'
+  if (2 * highNs < Math.min(promptNs, PROMPT_SHARE_MAX * replies.anyGapNs)) return 'prompt-reply'
   return isSteady ? 'steady-delay' : undefined
 }
 
 /** Counts the requests whose only timely "reply" came just before them, as happens if both follow timers in phase. */
-function earlyCount(
-  requests: Kind,
-  replies: Kind,
-  pairs: readonly Pair[],
-  withinNs: number,
-): number {
+function earlyCount({ requests, replies, pairs, echo }: Pairing, withinNs: number): number {
   const timely = pairs.filter((one) => responseNs(one) <= withinNs)
   const paired = new Set(timely.flatMap(({ request, reply }) => [request, reply]))
   return requests.answerable.filter((request) => {
@@ -281,7 +325,7 @@ function earlyCount(
     const onRoute = replies.asReplies.get(requests.routing.ofRequest(request)) ?? []
     const atNs = arrivalOf(request)
     return sentBetween(onRoute, atNs - withinNs, atNs, CANDIDATES_MAX).some(
-      (one) => !paired.has(one),
+      (one) => !paired.has(one) && echo?.inReply(one) === echo?.inRequest(request),
     )
   }).length
 }

@@ -23,6 +23,8 @@ export type Transfer = {
   readonly call?: string | undefined
   /** What an HTTP request asks for, such as a path. It is empty for a response. Like `content`, it must never leave the inference. */
   readonly method?: string | undefined
+  /** Set if it is a response that reports an error, such as `HTTP 500`. */
+  readonly status?: string | undefined
   readonly isQuic?: boolean | undefined
   /** Whether its sender accepted that connection. Unknown unless the opening was seen. */
   readonly isFromServer?: boolean | undefined

@@ -9,7 +9,6 @@ import { sentBetween, Traffic, type Transfer } from './pair-messages.ts'
 
 /**
  * - `quic`: the transport's own acknowledgements are encrypted like any reply.
- * - `unpaired`: many other messages on the timed connections have no reply.
  * - `relayed`: the recipient asks a third member before it replies.
  * - `receipt`: the recipient follows its reply with another message, which may be the real one.
  * - `few`: so few requests may be joins, or a transport's keep-alive.
@@ -17,8 +16,6 @@ import { sentBetween, Traffic, type Transfer } from './pair-messages.ts'
 export type ProbeDoubt = 'quic' | 'unpaired' | 'relayed' | 'receipt' | 'few'
 
 export const UNNAMED_REQUESTS_MIN = 10
-/** Of the timed requests' number. */
-const UNPAIRED_SHARE_MAX = 0.5
 const RELAYED_SHARE_MIN = 0.8
 /** If every message gets a receipt, the real replies are timed too, and so are half of the requests. */
 const FOLLOWED_SHARE_MIN = 0.4
@@ -29,25 +26,16 @@ const SAMPLE_SIZE = 64
 /** Gossip often has a field of that name, but with a number. */
 const CHECK_NAME = /heartbeat(?!\W*\d)|\/health/i
 
-/** `transfers` are all messages of the timed transport, and `unpaired` those that are in no round trip. */
+/** `transfers` are all messages of the timed transport. */
 export function doubtAbout(
   timed: readonly RoundTrip[],
   transfers: readonly Transfer[],
-  unpaired: readonly Transfer[],
 ): ProbeDoubt | undefined {
   const sample = spreadSample(timed, SAMPLE_SIZE)
   const shareOf = (holds: (pair: RoundTrip) => boolean): number =>
     sample.filter(holds).length / sample.length
-  if (timed.length === 0 || shareOf(isNamed) >= 0.5) return undefined
   if (shareOf(({ request }) => request.isQuic === true) >= 0.5) return 'quic'
-  // A connection that is used in one direction, as scalecube's are, carries all of its sender's gossip.
-  const connections = new Set(
-    timed.flatMap(
-      ({ request, reply }) => (request.connection === reply.connection && request.connection) || [],
-    ),
-  )
-  const beside = unpaired.filter(({ connection = '' }) => connections.has(connection))
-  if (beside.length > UNPAIRED_SHARE_MAX * timed.length) return 'unpaired'
+  if (timed.length === 0 || shareOf(isNamed) >= 0.5) return undefined
   if (timed.length < UNNAMED_REQUESTS_MIN) return 'few'
   const traffic = new Traffic(transfers)
   const promptNs = Math.min(

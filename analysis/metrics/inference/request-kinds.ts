@@ -1,11 +1,12 @@
 /** The response times of each kind of request, as a record stores them. A kind is described by its sizes, never by its payload. */
-import { max, median, sum } from 'simple-statistics'
+import { max, mean, median, sum } from 'simple-statistics'
 import type { RequestKind } from '../../records/round-trip.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { Ranked } from '../latency/ranked.ts'
+import { gapsOf } from './background-requests.ts'
 import { PAIRS_MIN, type RoundTrip } from './inferred-cycle.ts'
 import { isNamedProbe } from './message-names.ts'
-import { firstByteOf, type Transfer } from './pair-messages.ts'
+import { firstByteOf, sentBetween, Traffic, type Transfer } from './pair-messages.ts'
 
 export type ResponseTimes = Pick<
   RunRecord,
@@ -57,6 +58,18 @@ export function isLongPollBackwards(pairs: readonly RoundTrip[]): boolean {
     ({ request }) => request.isFromServer && !isNamedProbe({ transfer: request }),
   )
   return fromServer.length > SERVER_SHARE_MAX * pairs.length
+}
+
+/** The last message of an exchange with three steps needs no answer. */
+export function withoutThirdSteps(unpaired: Transfer[], timed: readonly RoundTrip[]): Transfer[] {
+  if (unpaired.length <= timed.length / 2) return unpaired
+  const rest = new Traffic(unpaired)
+  const withinNs = mean([0, ...gapsOf(timed.map(({ request }) => request))]) / 4
+  const next = timed.flatMap(({ reply: { from, to, sentNs } }) =>
+    sentBetween(rest.link(to, from), sentNs, sentNs + withinNs, 1),
+  )
+  const steps = new Set(next.map(({ transfer }) => transfer))
+  return steps.size > timed.length / 2 ? unpaired.filter((one) => !steps.has(one)) : unpaired
 }
 
 function summarize({ transport, pairs }: PairedKind): RequestKind | undefined {

@@ -1,15 +1,16 @@
-/** The warning for an inferred RTT that may not be that of the probes. It says what was timed, and what would help. */
+/** What to say about an inferred RTT that may not be that of the probes: what was timed, and what would help. */
 import { plural } from '../../formatting/format.ts'
-import type { Finding } from '../../records/findings/finding.ts'
+import type { Finding, FindingCode } from '../../records/findings/finding.ts'
 import type { RequestKind } from '../../records/round-trip.ts'
 import { kindName } from '../inference/match-kinds.ts'
 import { type ProbeDoubt, UNNAMED_REQUESTS_MIN } from '../inference/probe-doubts.ts'
 
-const REASONS: Readonly<Record<Exclude<ProbeDoubt, 'few'>, string>> = {
-  quic: "whose replies may be QUIC's own acknowledgements",
-  unpaired: 'which may not be the probes: many other messages on their connections have no reply',
-  relayed: 'which may not be the probes: their recipient first writes to another member',
-  receipt: 'whose replies may be mere receipts: a larger message follows them',
+/** If the program itself answers the request, the figure is true of that request, so naming it is enough. */
+const REASONS: Readonly<Record<Exclude<ProbeDoubt, 'few'>, readonly [FindingCode, string]>> = {
+  quic: ['probe-unproven', "whose replies may be QUIC's own acknowledgements"],
+  receipt: ['probe-unproven', 'whose replies may be mere receipts: a larger message follows them'],
+  unpaired: ['timed-request', 'and other messages on their connections have no reply'],
+  relayed: ['timed-request', 'whose recipient first writes to another member'],
 }
 
 export function doubtFinding(
@@ -18,9 +19,10 @@ export function doubtFinding(
   durationS: number,
 ): Finding {
   if (doubt !== 'few') {
+    const [code, reason] = REASONS[doubt]
     return {
-      code: 'probe-unproven',
-      message: `the RTT is that of requests of ${kindName(kinds, 0)}, ${REASONS[doubt]}`,
+      code,
+      message: `the RTT is that of requests of ${kindName(kinds, 0)}, ${reason}`,
       advice:
         "To time the probes, log each one's RTT, and give an adapter patterns.rtt. swimbench doctor --save finds such a line.",
     }

@@ -22,24 +22,17 @@ export function histogramOf(sequences: readonly Float64Array[]): Histogram {
   return histogram
 }
 
-export type MergedHistograms = {
-  readonly histogram: Histogram
-  /** The index of each encoding that could not be decoded, with the reason. */
-  readonly problems: readonly { readonly index: number; readonly reason: string }[]
-}
-
-/** Merges encoded histograms. Invalid input is reported in the result, not thrown. */
-export function mergeHistograms(encodings: readonly string[]): MergedHistograms {
+/** Merges encoded histograms. */
+export function mergeHistograms(encodings: readonly string[]): Histogram {
   const histogram = emptyHistogram()
-  const problems: { index: number; reason: string }[] = []
-  encodings.forEach((encoding, index) => {
+  for (const encoding of encodings) {
     try {
       histogram.add(decodeFromCompressedBase64(encoding, 64))
-    } catch (error) {
-      problems.push({ index, reason: error instanceof Error ? error.message : String(error) })
+    } catch {
+      // A chart can do without a run whose histogram is damaged.
     }
-  })
-  return { histogram, problems }
+  }
+  return histogram
 }
 
 /** V2-compressed, base64. */

@@ -8,7 +8,6 @@ export type ViewInterval = {
   readonly agent: string
   readonly member: string
   readonly status: MemberStatus
-  readonly incarnation: number | null
   readonly fromS: number
   readonly toS: number
 }
@@ -26,8 +25,8 @@ export function viewIntervals(
   const intervals: ViewInterval[] = []
   const currentViews = new Map<string, Map<string, ViewChange>>()
   const close = (change: ViewChange, toS: number) => {
-    const { agent, member, status, incarnation, atS } = change
-    if (atS < toS) intervals.push({ agent, member, status, incarnation, fromS: atS, toS })
+    const { agent, member, status, atS } = change
+    if (atS < toS) intervals.push({ agent, member, status, fromS: atS, toS })
   }
   const forget = (agent: string, atS: number) => {
     for (const change of currentViews.get(agent)?.values() ?? []) close(change, Math.min(atS, endS))

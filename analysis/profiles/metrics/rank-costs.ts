@@ -75,6 +75,9 @@ type Tally = {
 const OVERHEADS: readonly Activity[] = ['garbage collection', 'JIT compilation', 'logging']
 /** Node's bindings for sockets. It calls most of them in a later tick, whose stack lacks the function that asked. */
 const NODE_IO = /^(?:send6?|connect6?|shutdown|close|write(?:v|Buffer|\w+String))$/
+/** Go's own profiles have no frames of the kernel. Its generated wrappers have the name of their call. */
+const GO_CALL =
+  /^(?:syscall|golang\.org\/x\/sys\/unix)\.(accept4|bind|connect|[gs]etsockopt|openat|read|recvfrom|recvmsg|sendmsg|sendto|socket|write)(?:Inet[46])?$/
 const NPM_PACKAGE = /^node_modules\/((?:@[^/]+\/)?[^/]+)\//
 
 /** The costs do not overlap, and the largest is first. Idle time and code without names count for none. */
@@ -163,7 +166,7 @@ function rolesOf(
 /** V8's profiles of the built-in agent have frames for its calls. Those that could not be told have a name in brackets. */
 function callOf(frame: Frame): string | undefined {
   const isNamedCall = frame.file === SYSTEM_CALL_FILE && !frame.name.startsWith('(')
-  return isNamedCall ? frame.name : systemCallIn([frame])
+  return isNamedCall ? frame.name : (GO_CALL.exec(frame.name)?.[1] ?? systemCallIn([frame]))
 }
 
 function descend(caller: Path, role: Role): Path {

@@ -38,6 +38,9 @@ const ENTERS_KERNEL =
 /** Austin begins each stack with the numbers of its process and thread, which are no functions. */
 const AUSTIN_THREAD = /^P\d+;T[\da-fx:]+(?:;|$)/
 const AUSTIN_WALL = /^# austin: .*\r?\n(?:#.*\r?\n)*# mode: wall/
+/** stackcollapse-perf begins each stack with the name of its process, which is no function. Only that comes before a thread's entry. */
+const PROCESS_ROOT =
+  /^(?!_|clone|\[)[^;]+;(?:_start|__libc_start_main\w*|_*clone3?|runtime\.goexit[.\w]*);/
 /** In the stacks of bcc's offwaketime, those of the waker follow this frame. */
 const WAKER_SEPARATOR = '--'
 
@@ -120,6 +123,7 @@ function profileOf(
   const numbers = sides.flatMap((side) => lines.map((line) => side(line)?.weight ?? 0))
   const { weighting, divisor, scale = 1 } = weightingFor(numbers, options)
   const frameOf = hasThreads ? parseFrame : parseForeignFrame
+  const startsWithThread = threadTest(lines, hasThreads)
   const ids = new Map<string, number>()
   for (const line of lines) {
     const { stack, weight: number = 0 } = split(line) ?? {}
@@ -133,7 +137,7 @@ function profileOf(
     const texts = hasThreads ? stack.split(';') : foreignFrames(stack)
     if (!builder.admits(texts.length + 1)) break
     const isIdle = kind === 'on-cpu' && isIdleStack(texts) && !texts.includes(IDLE_FRAME.name)
-    const thread = builder.thread(...threadOf(hasThreads ? (texts.shift() ?? '') : ''))
+    const thread = builder.thread(...threadOf(startsWithThread(texts) ? (texts.shift() ?? '') : ''))
     let node = isIdle ? thread.child(0, builder.frame(IDLE_FRAME)) : 0
     for (const frameText of hasThreads ? texts : withKernelMarks(texts)) {
       const id = ids.get(frameText) ?? builder.frame(frameOf(frameText))
@@ -145,6 +149,13 @@ function profileOf(
     thread.hit(node, weight * scale, samples)
   }
   return builder.build({ title, ...weighting, durationS: undefined })
+}
+
+/** Whether the first frame of a stack names its thread or process. */
+function threadTest(lines: readonly string[], hasThreads: boolean): (stack: string[]) => boolean {
+  if (hasThreads) return () => true
+  const hasProcesses = lines.some((line) => PROCESS_ROOT.test(line))
+  return (stack) => hasProcesses && stack.length > 1
 }
 
 /** Some tools put a space after each semicolon. */

@@ -2,7 +2,9 @@
  * Reads what py-spy writes with `--format chrometrace --threads --idle`, its only format with times. That has only the samples
  * in which a thread's stack or line had changed.
  */
+
 import { sum } from 'simple-statistics'
+import { parseJson } from '../../readers/logs/fields.ts'
 import type { ThreadsPeriod } from '../../round-trips/trip-stacks.ts'
 import type { Profile } from '../../stacks/profile.ts'
 import type { FrameInput } from '../../stacks/profile-builder.ts'
@@ -127,12 +129,8 @@ export function stretchesOf(changes: readonly StackChange[]): Stretch[] {
 }
 
 function parseEvents(text: string): Record<string, unknown>[] | undefined {
-  try {
-    const events: unknown = JSON.parse(text)
-    return Array.isArray(events) ? events.map(record) : undefined
-  } catch {
-    return undefined
-  }
+  const events = parseJson(text)
+  return Array.isArray(events) ? events.map(record) : undefined
 }
 
 function textOf(value: unknown): string {

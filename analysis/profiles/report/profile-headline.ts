@@ -135,6 +135,10 @@ export function headlineOf(view: ProfileView, mayIncludeCallees = false): string
   const scope = `${threadText(view)}${hasLeftOut ? ", without swimbench's member program" : ''}`
   const list = top.map((one) => `${nameOf(one)} (${share(one.self)})`).join(', ')
   const unnamed = selfShare(sampled.filter(isUnnamed))
+  const [object] = sampled.filter(
+    (one) => isUnnamed(one) && /\.so\b/.test(one.name) && one.self > unnamed / 2,
+  )
+  const mostly = object ? `, mostly in ${object.name.slice(1, -1)}` : ''
   const ranking = waits.length > 0 ? 'apart from those' : `by ${whole}`
   const answer =
     costsText(view) ||
@@ -147,7 +151,7 @@ export function headlineOf(view: ProfileView, mayIncludeCallees = false): string
     answer && mayIncludeCallees
       ? 'V8 inlines code, so each is that function or a function that it calls'
       : '',
-    unnamed >= UNNAMED_SHARE_MIN ? `${share(unnamed)} is in code without names` : '',
+    unnamed >= UNNAMED_SHARE_MIN ? `${share(unnamed)} is in code without names${mostly}` : '',
     samplingErrorText(view, samples, view.effectiveSamples),
   ]
 }

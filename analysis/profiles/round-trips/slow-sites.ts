@@ -111,8 +111,12 @@ export function unscheduledTest(
 }
 
 /** The function that another thread ran during much of a wait, as the holder of a lock does. */
-export function rivalIn(trips: readonly TracedTrip[], isOwn: OwnTest): Pick<SlowSite, 'rival'> {
-  const site = holdingSite(sitesIn(trips, ['rival'], isOwn), timeIn(trips, ['waits']))
+export function rivalIn(
+  trips: readonly TracedTrip[],
+  isOwn: OwnTest,
+  waitedS = timeIn(trips, ['waits']),
+): Pick<SlowSite, 'rival'> {
+  const site = holdingSite(sitesIn(trips, ['rival'], isOwn), waitedS)
   return site?.cause.function === undefined ? {} : { rival: site.cause.function }
 }
 

@@ -222,7 +222,7 @@ function purposeText({ waitsFor }: TailCause): string {
 function siteText(site: SlowSite, count: number): string {
   const { probes, delayS, rival, activity } = site
   const beside =
-    rival === undefined ? '' : `, while another thread runs ${withoutImportPath(rival)}`
+    rival === undefined ? '' : `, while another thread is in ${withoutImportPath(rival)}`
   const limit = activity === 'waits' && !isNamed(site) ? UNSEEN_WAIT : ''
   return `${roundedPercent(probes / count)} of the round trips take about ${rough(delayS)} longer: ${siteClause(site)}${beside || limit}`
 }

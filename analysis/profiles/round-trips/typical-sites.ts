@@ -18,6 +18,7 @@ export type SitesQuestion = {
 
 /** One stall of the machine would outweigh all the other round trips. */
 const MIDDLE_SHARE = 0.8
+const HELD_SHARE_MIN = 0.1
 const LOCKS = /^futex/
 
 /** A wait is named for the longer of `asleep` and `waking`. Without those, it is a wait for the thread that runs. */
@@ -63,7 +64,9 @@ function waitSite(
   if (site === undefined) return undefined
   const cause = withPurpose(site.cause, question)
   const share = site.timeS / waitedS
-  return { cause, share, ...(cause.waitsFor === 'lock' && rivalIn(trips, isOwn)) }
+  // Without a privilege, a holder that sleeps has a sample in only a few waits.
+  const heldS = Math.max(timeIn(trips, ['rival']), HELD_SHARE_MIN * waitedS)
+  return { cause, share, ...(cause.waitsFor === 'lock' && rivalIn(trips, isOwn, heldS)) }
 }
 
 /** One sampler names the system call, and another the runtime's function around it. */

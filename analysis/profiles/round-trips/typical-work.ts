@@ -4,11 +4,12 @@ import { lengthOf } from '../../metrics/latency/cause-observations.ts'
 import type { TripCost } from '../../records/profile-report.ts'
 import type { TypicalWork } from '../../records/round-trip-steps.ts'
 import type { Step } from '../../round-trips/divider.ts'
+import { UNSEEN_THREADS } from '../../round-trips/handing-stack.ts'
 import { roundTripOfLeg } from '../../round-trips/legs.ts'
 import type { StackTime, TracedTrip } from '../../round-trips/trip-stacks.ts'
 import { nearestToMedian } from '../../round-trips/typical.ts'
 import { ANONYMOUS } from '../../stacks/frame-name.ts'
-import { isUnnamed } from '../../stacks/layers.ts'
+import { isUnnamed, KERNEL_FILE } from '../../stacks/layers.ts'
 import type { Frame } from '../../stacks/profile.ts'
 import { WAITS } from '../metrics/activities.ts'
 import { EVENT_LOOP } from '../metrics/interpreters.ts'
@@ -22,6 +23,7 @@ import { STATE_FRAMES } from './trip-profile.ts'
 /** One stall of the machine would outweigh many round trips. */
 const MIDDLE_SHARE = 0.9
 const COSTS_MAX = 5
+const UNSEEN = 'work in threads that the profiler cannot see'
 const BETWEEN_TRIPS = [...Object.values(WAITS), EVENT_LOOP]
 const FOREIGN: readonly string[] = ['library', 'stdlib']
 const NOT_RUNNING: readonly string[] = [STATE_FRAMES.wakes, STATE_FRAMES.preempted]
@@ -69,17 +71,19 @@ function workOf(
   const shareOf = (costs: readonly TripCost[]): number => timeOf(costs) / timeOf(all)
   const named = (...names: string[]): TripCost[] => all.filter(({ name }) => names.includes(name))
   const isOwn = ownTestOf(trips)
-  const costs = all
-    .filter((cost) => isChangeable(cost) && !scheduling.includes(cost.name))
-    .slice(0, COSTS_MAX)
   const frames = times.flatMap(({ stack }) => stack)
   const libraries = new Set(
     frames.flatMap(({ name, layer }) => (FOREIGN.includes(layer) ? name : [])),
   )
+  const costs = all
+    .filter((cost) => isChangeable(cost) && !scheduling.includes(cost.name))
+    .filter(({ file }) => file !== KERNEL_FILE)
+    .slice(0, COSTS_MAX)
   return {
     samples,
     costs: costs.map((cost) => {
       const { kind, name, file, line, caller } = cost
+      if (name === UNSEEN_THREADS.name) return { activity: UNSEEN, share: shareOf([cost]) }
       const call = kind === 'function' ? (mainCallee(cost, times, isOwn) ?? cost.call) : undefined
       const place = kind === 'function' ? { name, file, line } : caller
       return {

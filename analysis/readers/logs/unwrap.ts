@@ -1,4 +1,5 @@
 /** Removes the nested envelopes of a log entry, from the outside in. */
+import stripAnsi from 'strip-ansi'
 import { ENVELOPES } from './envelopes/registry.ts'
 import { unknownPrefix } from './envelopes/unknown-prefix.ts'
 import type { Fields, Layer, LogRecord } from './log-record.ts'
@@ -8,15 +9,12 @@ import { findTimestamp, type Timestamp } from './timestamps.ts'
 const LAYERS_MAX = 16
 /** A timestamp further into the message is part of its content. */
 const HEADER_CHARS = 120
-/** Colours that were escaped in an outer layer, and the BOMs of RFC 5424 and of concatenated files. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: terminal escape sequences
-const INVISIBLE = /(?:\x1b|#033)\[[\d;]{0,20}m|[\ufeff\0]/g
 
 /** The origin that a header states for the lines below it. */
 export type Section = Pick<Layer, 'pod' | 'host' | 'tag' | 'file' | 'marks'>
 
 export function unwrap(entry: string, section: Section = {}): LogRecord {
-  let message = entry.replace(INVISIBLE, '').replaceAll('\u00a0', ' ').trim()
+  let message = visible(entry).replaceAll('\u00a0', ' ').trim()
   // Forums and chat programs replace the quotes of pasted fields.
   if (message.includes('=“')) message = message.replace(/[“”]/g, '"')
   let logger = ''
@@ -28,7 +26,7 @@ export function unwrap(entry: string, section: Section = {}): LogRecord {
     const layer: Layer | undefined =
       outerLayer(message) ?? (isInProgram ? undefined : unknownPrefix(message))
     if (layer === undefined) break
-    message = (layer.fields ? layer.message.replace(INVISIBLE, '') : layer.message).trim()
+    message = (layer.fields ? visible(layer.message) : layer.message).trim()
     if (layer.logger) logger += ` ${layer.logger}`
     if (layer.time && layer.time.completeness >= (time?.completeness ?? 0)) time = layer.time
     outerTime ??= layer.time
@@ -47,6 +45,11 @@ export function unwrap(entry: string, section: Section = {}): LogRecord {
   // A banner states when the program was built.
   time ??= findTimestamp(message.slice(0, HEADER_CHARS).replace(/\bbuil[dt].*/is, ''))
   return { message, logger, time, outerTime, level, fields, pod, host, tag, file, marks }
+}
+
+/** Removes colours that were escaped in an outer layer, and the BOMs of RFC 5424 and of concatenated files. */
+function visible(text: string): string {
+  return stripAnsi(text.replaceAll('#033[', '\x1b[')).replace(/[\ufeff\0]/g, '')
 }
 
 function outerLayer(text: string): Layer | undefined {

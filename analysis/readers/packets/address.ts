@@ -1,4 +1,5 @@
 /** Socket addresses as text: `10.0.0.1:7946`, `[fd00::1]:7946`. */
+import ipaddr from 'ipaddr.js'
 import { cachedText, mix, uint8, uint16, uint32 } from './bytes.ts'
 
 /** IPv4 addresses are cached by value, which is faster than by bytes. */
@@ -40,9 +41,7 @@ export function isAddress(text: string): boolean {
 
 /** An IPv4-mapped IPv6 address is written as IPv4. */
 function formatHost(bytes: Uint8Array): string {
-  if (bytes.length === 4) return bytes.join('.')
-  const isMapped = bytes.every((byte, at) => at >= 12 || byte === (at < 10 ? 0 : 0xff))
-  if (isMapped) return bytes.subarray(12).join('.')
-  const groups = Array.from({ length: 8 }, (_, group) => uint16(bytes, 2 * group).toString(16))
-  return new URL(`http://[${groups.join(':')}]`).hostname
+  const host = ipaddr.fromByteArray([...bytes])
+  if (!(host instanceof ipaddr.IPv6)) return host.toString()
+  return host.isIPv4MappedAddress() ? host.toIPv4Address().toString() : `[${host}]`
 }

@@ -1,8 +1,6 @@
-/** Finds the messages of a TCP connection whose protocol marks them: HTTP/1, HTTP/2 with gRPC, and HTTP/2's control frames under TLS. */
-import { asciiText } from '../ascii.ts'
-import { uint16 } from './bytes.ts'
+/** Finds the messages of a TCP connection whose protocol marks them: HTTP/1, and HTTP/2 with gRPC. */
 import { Http2Framing } from './http2.ts'
-import { excerptOf, type MessagePart } from './message-part.ts'
+import { errorStatus, excerptOf, type MessagePart } from './message-part.ts'
 import type { Packet } from './packet.ts'
 
 export interface Framing {
@@ -21,8 +19,7 @@ const STREAM = { afterNs: 1e9, parts: 3 }
 /** The framing that a connection has from this segment on, if it shows one. */
 export function framingOf({ payload }: Packet): Framing | undefined {
   if (Http2Framing.canBeginAt(payload)) return new Http2Framing()
-  if (REQUEST_LINE.test(excerptOf(payload))) return new Http1Framing()
-  return TlsFraming.offersHttp2(payload) ? new TlsFraming() : undefined
+  return REQUEST_LINE.test(excerptOf(payload)) ? new Http1Framing() : undefined
 }
 
 /** A message runs from its start line to the next one in its direction. Clients do not pipeline. */
@@ -43,36 +40,7 @@ class Http1Framing implements Framing {
     const isStream =
       ++this.#message.parts >= STREAM.parts && sentNs - this.#message.beganNs > STREAM.afterNs
     this.#hasEnded = isStream || status === '101' || request?.startsWith('CONNECT') === true
-    return this.#hasEnded ? undefined : [{ call: this.#call, method, length, content }]
-  }
-}
-
-const [HANDSHAKE, APPLICATION_DATA, CLIENT_HELLO, CLIENT_KEY_EXCHANGE] = [22, 23, 1, 16]
-const RECORD_HEADER_BYTES = 5
-/** What AES-GCM adds to the content of a record. */
-const OVERHEAD_BYTES = { tls13: 17, tls12: 24 }
-/** A WINDOW_UPDATE has 13 bytes and a PING 17. Up to three of them are written together. */
-const CONTROL_BYTES = new Set([13, 17, 26, 30, 34, 43, 47])
-
-/** Encrypted frames cannot be read, but the size of a record shows that it holds only control frames. */
-class TlsFraming implements Framing {
-  #overheadBytes = OVERHEAD_BYTES.tls13
-
-  /** The client's list of protocols is not encrypted. */
-  static offersHttp2(payload: Uint8Array): boolean {
-    const isHello = payload[0] === HANDSHAKE && payload[RECORD_HEADER_BYTES] === CLIENT_HELLO
-    return isHello && asciiText(payload, 0, payload.length).includes('\x02h2')
-  }
-
-  read({ payload, length }: Packet): readonly MessagePart[] | undefined {
-    if (payload[0] === HANDSHAKE && payload[RECORD_HEADER_BYTES] === CLIENT_KEY_EXCHANGE)
-      this.#overheadBytes = OVERHEAD_BYTES.tls12
-    let at = 0
-    while (payload[at] === APPLICATION_DATA) {
-      const recordBytes = uint16(payload, at + 3)
-      if (!CONTROL_BYTES.has(recordBytes - this.#overheadBytes)) break
-      at += RECORD_HEADER_BYTES + recordBytes
-    }
-    return at === length ? [] : undefined
+    if (this.#hasEnded) return undefined
+    return [{ call: this.#call, method, status: errorStatus(status), length, content }]
   }
 }

@@ -1,14 +1,19 @@
-/** Reads the `:path` of HTTP/2 requests from their compressed headers (RFC 7541). All other values are skipped. */
+/** Reads the path and the status from HTTP/2's compressed headers (RFC 7541). All other values are skipped. */
 
-/** A header field, of which only a path is kept. */
-type Field = { readonly path: string } | undefined
+const NAMES = [':path', ':status', 'grpc-status'] as const
+export type Headers = Partial<Record<(typeof NAMES)[number], string>>
 
-/** The static table has 61 fields, and only these two are paths. */
+/** Undefined for a field of any other name. */
+type Field = { readonly name: keyof Headers; readonly value: string } | undefined
+
+/** The static table has 61 fields. */
 const STATIC_FIELDS = 61
-const STATIC_PATHS: Readonly<Record<number, Field>> = {
-  4: { path: '/' },
-  5: { path: '/index.html' },
-}
+const STATIC_TABLE: readonly Field[] = [
+  ...Array<Field>(4),
+  ...['/', '/index.html'].map((value): Field => ({ name: ':path', value })),
+  ...Array<Field>(2),
+  ...'200 204 206 304 400 404 500'.split(' ').map((value): Field => ({ name: ':status', value })),
+]
 /** Indexes count from the newest field, so keeping more than the sender does is harmless. A table of 64 KiB has room for these. */
 const DYNAMIC_FIELDS_MAX = 2048
 
@@ -25,19 +30,21 @@ const CHARACTERS_BY_BITS: Readonly<Record<number, string>> = {
 }
 const CODE_BITS_MAX = 13
 
-/** One direction of a connection. It must get every header block, from the first on. */
-export class PathReader {
+/** One direction of a connection. It must get every header block from its first on, and misses fields that were stored before that. */
+export class HeaderReader {
   readonly #dynamic: Field[] = []
   #block: Uint8Array = new Uint8Array()
   #at = 0
 
-  /** Undefined if the block has no path. */
-  read(block: Uint8Array): string | undefined {
+  read(block: Uint8Array): Headers {
     this.#block = block
     this.#at = 0
-    let path: string | undefined
-    while (this.#at < block.length) path = this.#field()?.path ?? path
-    return path
+    const headers: Headers = {}
+    while (this.#at < block.length) {
+      const field = this.#field()
+      if (field) headers[field.name] = field.value
+    }
+    return headers
   }
 
   #field(): Field {
@@ -47,15 +54,16 @@ export class PathReader {
     if (isTableSize) return void this.#integer(5)
     const isStored = (first & 0x40) !== 0
     const index = this.#integer(isStored ? 6 : 4)
-    const isPath = index === 0 ? this.#text(true) === ':path' : this.#lookUp(index) !== undefined
-    const value = this.#text(isPath)
-    const field = isPath ? { path: value } : undefined
+    const text = index === 0 ? this.#text(true) : this.#lookUp(index)?.name
+    const name = NAMES.find((one) => one === text)
+    const value = this.#text(name !== undefined)
+    const field = name && { name, value }
     if (isStored && this.#dynamic.unshift(field) > DYNAMIC_FIELDS_MAX) this.#dynamic.pop()
     return field
   }
 
   #lookUp(index: number): Field {
-    return index <= STATIC_FIELDS ? STATIC_PATHS[index] : this.#dynamic[index - STATIC_FIELDS - 1]
+    return index <= STATIC_FIELDS ? STATIC_TABLE[index] : this.#dynamic[index - STATIC_FIELDS - 1]
   }
 
   /** A number that does not fit into the prefix goes on in groups of seven bits. */

@@ -5,8 +5,8 @@
 import { getOrInsert } from '../../records/get-or-insert.ts'
 import { matchesText } from '../ascii.ts'
 import { concatenate, NO_BYTES, uint8, uint32 } from './bytes.ts'
-import { PathReader } from './hpack.ts'
-import { excerptOf, type MessagePart } from './message-part.ts'
+import { HeaderReader } from './hpack.ts'
+import { errorStatus, excerptOf, type MessagePart } from './message-part.ts'
 import type { Packet } from './packet.ts'
 import { RecentMap } from './recent-map.ts'
 
@@ -29,8 +29,6 @@ const HEADER_BYTES = 9
 const [DATA, HEADERS, SETTINGS, PING, CONTINUATION] = [0, 1, 4, 6, 9]
 const [END_HEADERS, PADDED, HAS_PRIORITY] = [4, 8, 32]
 const [PRIORITY_BYTES, SETTING_BYTES, PING_BYTES] = [5, 6, 8]
-/** A response begins with its status, and the usual ones have these codes in HPACK. */
-const STATUS = { first: 0x88, last: 0x8e }
 /** A byte that says whether the message is compressed, and its length. */
 const GRPC_PREFIX_BYTES = 5
 const STREAMS_MAX = 256
@@ -58,8 +56,7 @@ export class Http2Framing {
 
 class Direction {
   readonly #streams = new RecentMap<number, Stream>(STREAMS_MAX)
-  /** Undefined unless every header block has been read. */
-  #paths: PathReader | undefined
+  #headers = new HeaderReader()
   /** The start of a frame that can be read only when more of it has come. */
   #pending = NO_BYTES
   /** The frame that the last segment ended in, and the number of its bytes that are still to come. */
@@ -76,10 +73,8 @@ class Direction {
     const end = this.#pending.length + length
     const parts: MessagePart[] = []
     let at = 0
-    if (hasPreface(bytes)) {
-      this.#paths = new PathReader()
-      at = PREFACE.length
-    } else if (this.#open !== undefined) {
+    if (hasPreface(bytes)) at = PREFACE.length
+    else if (this.#open !== undefined) {
       const { frame, missingBytes } = this.#open
       const rest = {
         length: Math.min(missingBytes, end),
@@ -107,19 +102,21 @@ class Direction {
     this.#isInStep = false
     this.#pending = NO_BYTES
     this.#open = undefined
-    this.#paths = undefined
+    this.#headers = new HeaderReader()
   }
 
-  #partOf(frame: Frame, body: Uint8Array): Pick<MessagePart, 'method' | 'content'> | undefined {
+  #partOf(frame: Frame, body: Uint8Array): Omit<MessagePart, 'call' | 'length'> | undefined {
     const stream = this.#streams.get(frame.stream)
     if (frame.type === DATA) return this.#dataPart(frame, body)
     if (frame.type !== HEADERS && frame.type !== CONTINUATION) return undefined
-    if (!(frame.flags & END_HEADERS)) this.#paths = undefined
-    const block = headerBlock(frame, body)
-    const path = this.#paths?.read(block)
-    if (stream !== undefined) return { content: '' }
-    const isResponse = uint8(block, 0) >= STATUS.first && uint8(block, 0) <= STATUS.last
-    return beginning(this.#openStream(frame, isResponse ? '' : path))
+    const isWhole = frame.type === HEADERS && frame.flags & END_HEADERS
+    if (!isWhole) this.#headers = new HeaderReader()
+    const headers = isWhole ? this.#headers.read(headerBlock(frame, body)) : {}
+    const status = errorStatus(headers[':status'], headers['grpc-status'])
+    // A second block has the trailers.
+    if (stream !== undefined) return { content: '', status }
+    const path = headers[':status'] === undefined ? headers[':path'] : ''
+    return { ...beginning(this.#openStream(frame, path)), status }
   }
 
   #dataPart(frame: Frame, body: Uint8Array): Pick<MessagePart, 'method' | 'content'> {

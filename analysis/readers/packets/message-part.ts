@@ -6,9 +6,17 @@ export type MessagePart = {
   readonly call: number
   /** Set if the part begins a message: what a request asks for, such as a path. It is empty for a response. */
   readonly method?: string | undefined
+  /** Set if the part makes its response an error, such as `HTTP 500`. */
+  readonly status?: string | undefined
   readonly length: number
   /** An excerpt. */
   readonly content: string
+}
+
+/** The `status` of a part that has these codes. Anything but a number could be a payload, which must not reach a record. */
+export function errorStatus(http = '', grpc = ''): string | undefined {
+  if (/^[45]\d\d$/.test(http)) return `HTTP ${http}`
+  return /^[1-9]\d?$/.test(grpc) ? `gRPC status ${grpc}` : undefined
 }
 
 /** A message's type and sequence number are near one of its ends. */

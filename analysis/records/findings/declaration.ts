@@ -68,12 +68,6 @@ export type Declaration = {
   readonly hidesOthers?: true
   /** Prefixes of the ids of the metrics that it leaves unknown in a run that is otherwise usable. */
   readonly spoils?: readonly string[]
-  /** By the value of `--fail-on`. `always` applies even without that flag, and `gated` with any of its values. */
-  readonly exitCodes?: Readonly<Record<string, number>>
-  /** Kinds that may have caused this one. Beside any of them, it has no exit codes. */
-  readonly excusedBy?: readonly string[]
-  /** It is all the evidence that there can be, so no other is missed. */
-  readonly replacesEvidence?: true
 }
 
 /** The default. */

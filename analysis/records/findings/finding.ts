@@ -93,3 +93,7 @@ export function denying(findings: readonly Finding[] | undefined, command: Comma
 export function displayOf({ code }: Partial<Finding>): Display {
   return (code && declarationOf(code).policy.display) || 'warning'
 }
+
+export function spoils({ code }: Finding, metric: string): boolean {
+  return declarationOf(code).spoils?.some((prefix) => metric.startsWith(prefix)) ?? false
+}

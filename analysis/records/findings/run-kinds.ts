@@ -2,7 +2,6 @@
  * The kinds of finding about one run or cluster. Causes come before their symptoms: a run is described by its first
  * finding that has the effect in question.
  */
-import { EXIT_CODES } from '../exit-codes.ts'
 import {
   DENIES,
   DETAILS_ONLY,
@@ -19,8 +18,6 @@ import {
   type Policy,
   SCOPE,
 } from './declaration.ts'
-
-const { error, failed, interrupted } = EXIT_CODES
 
 function voids(effect: Effect): Policy {
   return { effect, inTrials: { others: 'void' }, because: 'The run says nothing about the subject' }
@@ -56,13 +53,7 @@ const FAILS_IF_REPORTED = counts('fail', { check: 'fail', others: 'count' })
 const DENIES_RUN = isMeasured('deny')
 const DENIES_COMPARISON = isMeasured('deny', { compare: 'deny' })
 
-/** `--fail-on exit` tells a crash from a run that failed for another reason. */
-const CRASH = {
-  label: 'exited',
-  isCrash: true,
-  exitCodes: { exit: failed },
-  excusedBy: ['instrument-failed'],
-} as const
+const CRASH = { label: 'exited', isCrash: true } as const
 
 // biome-ignore format: one kind per line
 export const RUN_KINDS = {
@@ -94,11 +85,9 @@ export const RUN_KINDS = {
   unfinished: ofSwimbench('The run or its scenario failed', isInvalid('fail', { check: 'none' }), {
     storedAs: ['run-failed', 'scenario-failed'],
     summary: 'the run failed',
-    exitCodes: { always: error },
   }),
   interrupted: ofUser('The run was interrupted or killed', isInvalid('fail', { check: 'void' }), {
     storedAs: ['run-interrupted', 'run-recovered', 'journal-full', 'end-left-out'],
-    exitCodes: { always: interrupted },
   }),
   incomplete: ofSubject('A case did not form its cluster or did not finish', isOrdinary('none', { check: 'weigh' }), { label: 'error' }),
   'missed-expectation': ofSubject('An expectation of a case was not met', FAILS),
@@ -124,7 +113,7 @@ export const RUN_KINDS = {
   saturated: ofSubject('Update latency kept growing', counts('fail'), { storedAs: ['updates-saturated'], predicate: 'saturated', countedAs: 'updates' }),
   'updates-damaged': ofSubject('Payloads were cut, altered or extended', counts('fail'), { predicate: 'damaged its updates', countedAs: 'updates' }),
   'updates-lost': ofSubject('Over 1 % of deliveries were missed', isMeasured('fail'), { storedAs: ['updates-unreceived', 'updates-untaken'] }),
-  'thresholds-missed': ofSubject('A threshold was missed', isMeasured('fail'), { exitCodes: { always: failed }, excusedBy: ['unfinished', 'trial-lost'] }),
+  'thresholds-missed': ofSubject('A threshold was missed', isMeasured('fail')),
   'updates-missed': ofSubject('At most 1 % of deliveries were missed', DENIES_RUN),
   'updates-unknown': ofSubject('Payloads arrived that were never published', counts('deny'), { storedAs: ['updates-unmatched'], predicate: 'reported unknown updates', countedAs: 'updates' }),
   'updates-repeated': ofSubject('An update was delivered twice', counts('deny'), { predicate: 'repeated its updates', countedAs: 'updates' }),
@@ -138,12 +127,12 @@ export const RUN_KINDS = {
   'gossip-backlog': ofUser('Gossip among scripted peers had not caught up by the end', DENIES_COMPARISON, { storedAs: ['peers-unsettled'] }),
   'cost-unfinished': ofUser('The run ended before the work of replacing peers did, or gossip could not come to rest within five minutes of another change', isMeasured('deny', { compare: 'deny', bisect: 'deny' })),
   'late-acks': ofSubject('A scripted peer’s ping had no ack within the probe timeout', DENIES_COMPARISON),
-  'updates-unchecked': ofSubject('Only a prefix of each payload was printed', DENIES_COMPARISON),
+  'updates-unchecked': ofSubject('Only a prefix of each payload was printed', DENIES_RUN),
   'memory-growth': ofSubject('A member gained 100 MiB, at 1 MiB/s or more', DENIES_RUN),
-  'many-errors': ofSubject('Members logged 1,000 error lines or more', DENIES_RUN),
+  'many-errors': ofSubject('Members logged 1,000 error lines or more', LIMIT),
   'recovery-unseen': ofSubject('Recovery from a fault was not seen', DENIES_RUN, { storedAs: ['stopped-waiting'] }),
   'members-isolated': ofSubject('Of members that report no joins, one sent no packet to another'),
-  'no-packets': ofSubject('No member sent a packet', DENIES_RUN),
+  'no-packets': ofSubject('No member sent a packet', DENIES_COMPARISON),
   misconfigured: ofUser('A misconfiguration was injected', DENIES_RUN),
   'members-unreached': ofSwimbench('The gossiping process was outside the member’s process tree', DENIES_COMPARISON, {
     summary: 'pauses, crashes, CPU and memory metrics may have missed the gossiping process',
@@ -162,8 +151,10 @@ export const RUN_KINDS = {
   'deaths-unjudged': ofSubject('A restarted member without incarnations was seen alive, and then reported dead', DENIES_RUN, {
     summary: 'a running member was reported dead soon after its restart',
   }),
-  'disturbed-suspicions': ofSubject('Running members with an injected fault were suspected', DENIES_RUN),
+  'disturbed-suspicions': ofSubject('Running members with an injected fault were suspected', METHOD_NOTE),
   'probes-timed-out': ofSubject('Probes timed out without faults', DENIES_RUN),
+  'error-replies': ofSubject('Without faults, timed requests got an error status', DENIES_RUN),
+  'requests-untimed': ofSwimbench('Members sent requests, and no reply was found for over a fifth of them', DENIES_RUN),
   'rtt-unmeasured': ofSwimbench('No source yielded an RTT', isMeasured('none', { compare: 'deny' }), { spoils: ['rtt.', 'lag.', 'probes.'] }),
   'suspicions-unreported': ofSwimbench('Suspicions are unknown, because none was ever reported', isMeasured('none', { compare: 'deny' }), {
     spoils: ['falsePositives.suspicions', 'falsePositives.healthySuspicions'],
@@ -172,11 +163,11 @@ export const RUN_KINDS = {
   'strangers-injected': ofUser('Members listed peers that a wrong address or a damaged packet can explain', JUDGED_ELSEWHERE),
   'not-probed': ofSubject('A member received a tenth of its share of the probes, beyond chance'),
   'rtt-implausible': ofSubject('The RTT that members reported is shorter than their packets or the machine allow', DENIES, { spoils: ['rtt.'] }),
-  'probe-unproven': ofSwimbench('The packets suggest that the timed requests are not the probes, or their replies not the acks', DENIES_COMPARISON),
+  'probe-unproven': ofSwimbench('The timed replies may be the transport’s, or mere receipts', DENIES_COMPARISON, { spoils: ['rtt.', 'lag.', 'probes.'], storedAs: ['rtt-limit-unproven'] }),
+  'timed-request': ofSwimbench('The RTT is that of a request that the program answers itself, which need not be its probe', SCOPE),
   'few-requests': ofUser('Too few requests were timed to tell probes from other messages', DENIES_RUN),
-  'rtt-limit-unproven': ofSwimbench('An earlier release doubted that an inferred RTT had met its threshold', isMeasured('deny', { sweep: 'deny' })),
   'acks-discarded': ofSwimbench('Most acks to the scripted peers were not timed, because swimbench or the machine stalled', DENIES_COMPARISON, { spoils: ['peers.acks.'] }),
-  'log-cut': ofSubject('Members logged more than a run reads, so errors may be missing', DENIES_RUN),
+  'log-cut': ofSubject('Members logged more than a run reads, so errors may be missing', SCOPE),
   'updates-retimed': ofSubject('A member’s clock was wrong, so its deliveries were timed when swimbench read them', METHOD_NOTE),
   'members-dropped': ofSubject('Without faults, a running member was declared dead or long suspected', DENIES_RUN),
   'counts-do-not-balance': ofSwimbench('Some probe cycles have no known outcome', DENIES, { storedAs: ['cycles-unaccounted'] }),
@@ -191,8 +182,7 @@ export const RUN_KINDS = {
   'many-cycles-skipped': ofSubject('Without faults, over 10 % of the probe cycles were skipped', DENIES_RUN),
   'cycles-partial': ofSwimbench('Probe cycles are known for only part of the run', METHOD_NOTE),
   'cycles-skipped': ofMachine('Over 1 % of the probe cycles could not start in time', MACHINE_NOTE),
-  'forwarding-changed': ofSwimbench('The virtual switch took over from the kernel', METHOD_NOTE),
-  'forwarding-refused': ofSwimbench('The virtual switch forwarded all packets, because the kernel could not', METHOD_NOTE),
+  'forwarding-changed': ofSwimbench('The virtual switch forwarded packets in place of the kernel', METHOD_NOTE, { storedAs: ['forwarding-refused'] }),
   'transport-fallback': ofMachine('Our agents had to use the slower transport', MACHINE_NOTE),
   'protocol-gc-pause': ofSubject('Garbage collection stopped a protocol thread for over 5 ms', METHOD_NOTE),
   'updates-late': ofSwimbench('Updates were published later than planned', METHOD_NOTE),
@@ -202,10 +192,7 @@ export const RUN_KINDS = {
   'cpu-saturated': ofMachine('The members kept all cores busy while the cluster formed', JUDGED_ELSEWHERE),
   'not-saved': ofMachine('A result could not be written to its folder', JUDGED_ELSEWHERE),
   'details-left-out': ofSwimbench('The tables or captures of a long run were sampled', LIMIT),
-  'packets-left-out': ofSwimbench('Packets did not fit into the capture file', DETAILS_ONLY),
-  'counters-dropped': ofSubject('Members reported more counters than a run keeps', DETAILS_ONLY),
-  'telemetry-dropped': ofSwimbench('Spans or events were dropped', DETAILS_ONLY),
-  'spans-lost': ofSwimbench('Spans were not stored or exported', DETAILS_ONLY),
+  'spans-lost': ofSwimbench('Spans, events, counters or packets were not stored or exported', DETAILS_ONLY, { storedAs: ['telemetry-dropped', 'counters-dropped', 'packets-left-out'] }),
   'strange-telemetry': ofMachine('Another process sent telemetry, which was refused', DETAILS_ONLY),
   'no-fonts': ofMachine('No fonts are installed, so there are no PNG charts', DETAILS_ONLY),
   'busy-machine': ofMachine('Other work kept the cores busy', MACHINE_NOTE),
@@ -214,7 +201,6 @@ export const RUN_KINDS = {
   'cores-exhausted': ofMachine('The members kept most cores busy', MACHINE_NOTE),
   'single-cpu-hosts': ofMachine('A remote host has only one CPU', MACHINE_NOTE),
   'telemetry-delayed': ofMachine('A telemetry thread was over 100 ms late', MACHINE_NOTE),
-  'bare-rtt-moved': ofMachine('The baseline RTT changed during the measurement', MACHINE_NOTE, { storedAs: ['floor-moved'] }),
-  'bare-rtt-missing': ofMachine('The baseline RTT could not be measured', MACHINE_NOTE),
+  'bare-rtt-moved': ofMachine('The baseline RTT changed during the measurement, or could not be measured', MACHINE_NOTE, { storedAs: ['floor-moved', 'bare-rtt-missing'] }),
   'dirty-tree': ofUser('The working tree had uncommitted changes', LIMIT),
 }

@@ -1,16 +1,16 @@
 /**
  * Parses swim-rs logs: the RTT of each probe, the statistics that swim-rs prints, and member state changes. It never
- * throws. Irrelevant lines are counted, and relevant lines that cannot be parsed are reported as problems.
+ * throws. Irrelevant lines are skipped, and relevant lines that cannot be parsed are reported as problems.
  */
+import stripAnsi from 'strip-ansi'
 import { type LineProblem, ProblemList } from '../../records/csv.ts'
+import { withMicroSigns } from '../../records/text-decoding.ts'
 import { linesOf } from '../../records/text-lines.ts'
 
 export type SwimRsLog = {
   readonly samples: readonly SwimRsSample[]
   readonly states: readonly SwimRsState[]
   readonly ticks: readonly SwimRsTick[]
-  /** Number of unrecognized lines. */
-  readonly unrecognized: number
   /** The first few parse errors; `problemCount` is the total. */
   readonly problems: readonly LineProblem[]
   readonly problemCount: number
@@ -19,7 +19,6 @@ export type SwimRsLog = {
 type SwimRsSample = {
   /** When the ack came, in seconds since 1970. */
   readonly atS: number
-  readonly sequence: number
   readonly from: string
   readonly rttS: number
 }
@@ -30,22 +29,15 @@ type SwimRsState = {
   readonly status: 'alive' | 'suspect' | 'dead'
 }
 
-/** The statistics that swim-rs prints by itself, over all of its probes so far. */
-type SwimRsTick = {
-  readonly atS: number
-  readonly count: number
-  /** Keyed by the names that swim-rs uses: min, max, mean, p50, p95, p99, jitter. */
-  readonly seconds: Readonly<Record<string, number>>
-}
+/** A line of the statistics that swim-rs prints by itself. It shows that the member still ran. */
+type SwimRsTick = { readonly atS: number }
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: terminals' colour sequences begin with ESC
-const COLOURS = /\u001b\[[0-9;]*m/g
 const LEADER = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(\.\d+)?(Z|[+-]\d\d:?\d\d)\s+(.*)$/s
-const ACK = /Received ACK seq=(\d+) from (\S+) \(RTT: ([^()]*)\)/
+const ACK = /Received ACK seq=\d+ from (\S+) \(RTT: ([^()]*)\)/
 const STATE = /Member (\S+) is now (ALIVE|SUSPECT|DEAD)\b/
 const TICK_START = 'RTT: min='
-const TICK = /^RTT: (min=.*) \(n=(\d+)\)/
-const STATISTIC = /^([a-z]\w*)=(.+)$/
+const TICK = /^RTT: (min=.*) \(n=\d+\)/
+const STATISTIC = /^[a-z]\w*=(.+)$/
 const DURATION = /^(\d+(?:\.\d+)?)(ns|µs|μs|us|ms|s)$/
 
 const UNIT_SECONDS: Readonly<Record<string, number>> = {
@@ -63,28 +55,20 @@ export function parseSwimRsLog(text: string): SwimRsLog {
   const states: SwimRsState[] = []
   const ticks: SwimRsTick[] = []
   const problems = new ProblemList()
-  let unrecognized = 0
-  for (const [index, raw] of linesOf(text).entries()) {
-    const line = raw.replace(COLOURS, '').trim()
+  for (const [index, raw] of linesOf(stripAnsi(withMicroSigns(text))).entries()) {
+    const line = raw.trim()
     if (line === '') continue
     const [, date = '', fraction = '', zone = '', message = ''] = LEADER.exec(line) ?? []
     const atS = Date.parse(date + zone) / 1000 + Number(fraction === '' ? 0 : fraction)
     const parsed = readMessage(message === '' ? line : message, atS)
-    if (parsed === undefined) unrecognized += 1
-    else if (typeof parsed === 'string') problems.add(index + 1, parsed)
+    if (parsed === undefined) continue
+    if (typeof parsed === 'string') problems.add(index + 1, parsed)
     else if (Number.isNaN(atS)) problems.add(index + 1, 'the line has no valid timestamp')
     else if ('rttS' in parsed) samples.push(parsed)
     else if ('status' in parsed) states.push(parsed)
     else ticks.push(parsed)
   }
-  return {
-    samples,
-    states,
-    ticks,
-    unrecognized,
-    problems: problems.kept,
-    problemCount: problems.count,
-  }
+  return { samples, states, ticks, problems: problems.kept, problemCount: problems.count }
 }
 
 /** Returns undefined for an irrelevant message, and the reason for a relevant one that cannot be parsed. */
@@ -94,10 +78,10 @@ function readMessage(
 ): SwimRsSample | SwimRsState | SwimRsTick | string | undefined {
   const ack = ACK.exec(message)
   if (ack !== null) {
-    const [, sequence = '', from = '', duration = ''] = ack
+    const [, from = '', duration = ''] = ack
     const rttS = parseDuration(duration)
     if (rttS === undefined) return `"${duration}" is not a duration`
-    return { atS, sequence: Number(sequence), from, rttS }
+    return { atS, from, rttS }
   }
   const state = STATE.exec(message)
   if (state !== null) {
@@ -106,18 +90,11 @@ function readMessage(
   }
   const tickAt = message.indexOf(TICK_START)
   const tick = tickAt < 0 ? null : TICK.exec(message.slice(tickAt))
-  if (tick !== null) {
-    const [, figures = '', count = ''] = tick
-    const seconds: Record<string, number> = {}
-    for (const figure of figures.split(/\s+/)) {
-      const [, name = '', value = ''] = STATISTIC.exec(figure) ?? []
-      const parsed = parseDuration(value)
-      if (parsed === undefined) return `"${figure}" is not a valid name=duration pair`
-      seconds[name] = parsed
-    }
-    return { atS, count: Number(count), seconds }
-  }
-  return undefined
+  if (tick === null) return undefined
+  const isInvalid = (figure: string): boolean =>
+    parseDuration(STATISTIC.exec(figure)?.[1] ?? '') === undefined
+  const invalid = tick[1]?.split(/\s+/).find(isInvalid)
+  return invalid === undefined ? { atS } : `"${invalid}" is not a valid name=duration pair`
 }
 
 /** As Rust's `Debug` for `Duration` prints it: `234.56µs`, `1.5ms`, `2s`. */

@@ -24,8 +24,9 @@ export function swimRsTables(
   let startS = Number.POSITIVE_INFINITY
   let endS = Number.NEGATIVE_INFINITY
   for (const { log } of logs) {
-    for (const entry of [...log.samples, ...log.states, ...log.ticks]) {
-      startS = Math.min(startS, entry.atS - ('rttS' in entry ? entry.rttS : 0))
+    const entries: { atS: number; rttS?: number }[] = [...log.samples, ...log.states, ...log.ticks]
+    for (const entry of entries) {
+      startS = Math.min(startS, entry.atS - (entry.rttS ?? 0))
       endS = Math.max(endS, entry.atS)
     }
   }

@@ -37,6 +37,8 @@ import type { RunRecord } from '../../records/run-record.ts'
 import { timeoutMark } from './timeout-mark.ts'
 
 export type DistributionInput = WithAssumptions & {
+  /** Set if all probes were counted, and answered. A table may hold only the answered ones. */
+  readonly areAllAnswered?: boolean | undefined
   /** Holds at least one RTT. */
   readonly rtts: Ranked
   /** Probes acknowledged only through a relay, which have no RTT. */
@@ -58,7 +60,7 @@ export function distributionChart(input: DistributionInput): Chart {
   return {
     id: 'rtt-distribution',
     title: 'RTT distribution',
-    summary: `Half of ${plural(rtts.count, 'RTT')} lie between ${middle}. ${withoutRttText(input)}`,
+    summary: `Half of ${plural(rtts.count, 'RTT')} lie between ${middle}.${withoutRttText(input)}`,
     heightPx: 200,
     option: baseOption({
       legend: { show: false },
@@ -114,12 +116,12 @@ function percentileMarks({ rtts, stated }: DistributionInput, { min, max }: LogR
 function withoutRttText(input: DistributionInput): string {
   const { relayed, timedOut } = input
   const { probe } = timedNouns(input)
-  if (relayed + timedOut === 0) return `No ${probe} timed out.`
+  if (relayed + timedOut === 0) return input.areAllAnswered ? ` No ${probe} timed out.` : ''
   const parts = [
     timedOut === 0 ? '' : `${plural(timedOut, probe)} timed out`,
     relayed === 0 ? '' : `${plural(relayed, probe)} received only an indirect ack`,
   ]
-  return `${parts.filter((part) => part !== '').join(', ')}. Such ${probe}s have no RTT.`
+  return ` ${parts.filter((part) => part !== '').join(', ')}. Such ${probe}s have no RTT.`
 }
 
 const CURVE_POINTS = 300
@@ -144,6 +146,9 @@ export function cumulativeChart(input: DistributionInput): Chart {
   const { range: rttRange, ...mark } = timeoutMark(ends, probeTimeoutS, 'xAxis')
   const step = points < CURVE_POINTS ? 'end' : false
   const series = lineSeries('answered within', 'first', 'percent', { step, data, ...mark })
+  const whole = input.areAllAnswered
+    ? `Every ${probe} was answered.`
+    : `The curve covers only the answered ${probe}s.`
   return {
     id: 'rtt-cumulative',
     title: 'Cumulative distribution',
@@ -151,7 +156,7 @@ export function cumulativeChart(input: DistributionInput): Chart {
       `Half of the ${probe}s are answered within ${formatDuration(rtts.quantile(0.5))}, ` +
       `nine in ten within ${formatDuration(rtts.quantile(0.9))}. ` +
       (count === totalProbes
-        ? `Every ${probe} was answered.`
+        ? whole
         : `The curve ends at ${formatPercent(count / totalProbes)}: the others ${relayed === 0 ? 'timed out' : 'timed out or were acknowledged only indirectly'}.`),
     heightPx: 280,
     option: baseOption({

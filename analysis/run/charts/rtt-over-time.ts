@@ -203,9 +203,7 @@ function withoutRttText(relayed: Points, timedOutProbes: Points, { probe }: Time
     (indirectCount === 0
       ? ''
       : ` ${plural(indirectCount, probe)} received only an indirect ack (diamonds).`) +
-    (timedOut === 0
-      ? ` No ${probe} timed out.`
-      : ` ${plural(timedOut, probe)} timed out (triangles on the upper edge).`)
+    (timedOut === 0 ? '' : ` ${plural(timedOut, probe)} timed out (triangles on the upper edge).`)
   )
 }
 

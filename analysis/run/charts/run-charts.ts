@@ -9,6 +9,7 @@ import { memberCostCharts } from '../../peers/cost-charts.ts'
 import { cyclesWith, type ProbeTable } from '../../records/probe-table.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { ViewChange } from '../../records/view-change.ts'
+import { resultsOfRun } from '../run-results.ts'
 import { detectionChart } from './detection-chart.ts'
 import {
   cumulativeChart,
@@ -23,13 +24,15 @@ import { rollingJitterChart, rttOverTime, type TimeChartInput } from './rtt-over
 import { segmentsChart } from './segments-chart.ts'
 
 /** Charts that need only probe cycles, from any source. Empty if there are no RTTs. */
-export function probeCharts(input: TimeChartInput & Pick<DistributionInput, 'stated'>): Chart[] {
-  const { probes, probeTimeoutS, stated, rttAssumptions } = input
+export function probeCharts(
+  input: TimeChartInput & Pick<DistributionInput, 'stated' | 'areAllAnswered'>,
+): Chart[] {
+  const { probes } = input
   const rtts = rank([rttsOf(probes)])
   if (rtts.count === 0) return []
   const relayed = cyclesWith(probes, 'acked-indirect')
   const timedOut = cyclesWith(probes, 'timed-out')
-  const distribution = { rtts, relayed, timedOut, probeTimeoutS, stated, rttAssumptions }
+  const distribution = { ...input, rtts, relayed, timedOut }
   return [
     rttOverTime(input),
     distributionChart(distribution),
@@ -67,6 +70,7 @@ export function runCharts(
           faults,
           slowest: record.slowest,
           rttAssumptions: record.rttAssumptions,
+          areAllAnswered: resultsOfRun(record).areProbesAnswered,
           stated: record.rtt ?? undefined,
           probeTimeoutS: typeof probeTimeoutS === 'number' ? probeTimeoutS : undefined,
         })),

@@ -94,10 +94,10 @@ export function liveDocument(
                 perAgent: addresses.map((agent) => ({ agent })),
               })
             : []),
-          probes === undefined || probes.table.length === 0
+          probes === undefined || probes.length === 0
             ? undefined
             : rttOverTime({
-                probes: probes.table,
+                probes: probes,
                 durationS,
                 faults,
                 probeTimeoutS: undefined,

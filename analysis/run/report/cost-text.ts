@@ -6,16 +6,16 @@ import { briefName, roundedPercent } from '../../stacks/graph/wording.ts'
 
 type Sources = Pick<TracedSites, 'sources'>
 
-/** `isForeign`: the author cannot edit it. */
 export type WorkLead = {
   readonly text: string
   readonly share: number
-  readonly isForeign?: boolean
+  /** The function in the author's repository. Without one, the cost is only context, and there is nothing to edit. */
+  readonly place?: string | undefined
 }
 
 /** Shares of the whole. `compare` could not confirm the removal of less than `first`, which is its default margin. */
-export const WORTH = { first: 0.05, further: 0.1, inAll: 0.1 }
-export const LEADS_MAX = 2
+export const WORTH = { first: 0.05, further: 0.1, inAll: 0.1, most: 0.5 }
+const LEADS_MAX = 2
 /** One cost with fewer samples may be chance. With fewer in all, a cost of a tenth would have that few. */
 export const SAMPLES = { ofCost: 8, toRank: 80 }
 const BARE_CALL = /system call/
@@ -28,8 +28,10 @@ export function workLeads(work: TypicalWork, whole: string, traced: Sources): Wo
   const costs = work.costs.filter((cost) => cost.function || !BARE_CALL.test(cost.activity ?? ''))
   const ofCosts = costs.map((cost) => ({
     share: cost.share,
-    text: `${ofWork(cost.share)} is ${costText(cost, traced)}`,
-    isForeign: isForeign(cost, traced),
+    text: cost.function
+      ? `${ofWork(cost.share)} is ${costText(cost.function, cost, traced)}`
+      : `${cost.activity} takes ${ofWork(cost.share)}`,
+    place: isForeign(cost, traced) ? undefined : cost.function?.name,
   }))
   const inlined = ', or in inlined functions, which only a build with debug information names'
   const ofLoop = {
@@ -41,6 +43,18 @@ export function workLeads(work: TypicalWork, whole: string, traced: Sources): Wo
   return [...ofCosts, ...(isLoopAlone ? [ofLoop] : [])].filter(
     ({ share }) => share * work.samples >= SAMPLES.ofCost,
   )
+}
+
+/** The largest leads, and then context, which also gets a sentence if it outweighs them. */
+export function chosenLeads(all: readonly WorkLead[]): WorkLead[] {
+  const sorted = all.toSorted((one, other) => other.share - one.share)
+  const own = sorted
+    .filter(({ place }, at) => place && sorted.findIndex((one) => one.place === place) === at)
+    .filter(({ share }, rank) => share >= (rank === 0 ? WORTH.first : WORTH.further))
+  const context = sorted.filter(
+    (one) => !one.place && one.share >= (one === sorted[0] ? WORTH.first : WORTH.further),
+  )
+  return [...own, ...context].filter((one, rank) => rank < LEADS_MAX || one === sorted[0])
 }
 
 /** Undefined unless little of `whole` is the author's, and a library has much of it. */
@@ -61,9 +75,8 @@ function isForeign({ isLibrary }: WorkCost, { sources }: Sources): boolean {
   return isUsers && isLibrary === true
 }
 
-function costText(cost: WorkCost, traced: Sources): string {
-  const { activity, function: own, call } = cost
-  if (own === undefined) return activity ?? ''
+function costText(own: NonNullable<WorkCost['function']>, cost: WorkCost, traced: Sources): string {
+  const { activity, call } = cost
   const where = activity === undefined ? 'in' : `${activity}, called from`
   if (isForeign(cost, traced)) return `${where} ${shortName(own.name)}, which is a library's code`
   // A loader such as tsx puts all of a file on its first line.

@@ -16,8 +16,8 @@ import type { RunRecord } from '../../records/run-record.ts'
 import { EVENT_LOOPS, siteClause, withoutImportPath } from '../../round-trips/sites.ts'
 import { roundedPercent } from '../../stacks/graph/wording.ts'
 import {
+  chosenLeads,
   foreignText,
-  LEADS_MAX,
   SAMPLES,
   sourceText,
   WORTH,
@@ -41,8 +41,8 @@ export function leadBlocks(typical: TypicalRoundTrip | undefined, whole?: Member
     return presentOf([ofWhole.length > 0 ? textOf(...ofWhole) : textOf(tooLittle)])
   }
   const { traced } = typical
-  if (hasLittleToGain(typical)) return presentOf([textOf(littleText(typical))])
-  const leads = shownLeads(typical, traced).map(({ text }) => text)
+  const leads = shownLeads(typical, whole).map(({ text }) => text)
+  if (hasLittleToGain(typical)) return presentOf([textOf(littleText(typical), ...leads)])
   const { unnamed } = traced
   if (unnamed === undefined) {
     const instead = isRanked(traced) || ofWhole.length === 0 ? [nothingText(traced)] : ofWhole
@@ -72,7 +72,7 @@ export function nextStep(record: RunRecord): Block | undefined {
   const hasLead =
     needsNoDelay ||
     spinningSentence(record) ||
-    leadsToEdit(typical, memberWork).some(({ isForeign }) => !isForeign)
+    shownLeads(typical, memberWork).some(({ place }) => place !== undefined)
   const step = hasLead ? 'Next, edit the code and run' : 'To check an edit, run'
   const texts = {
     commit: 'To check an edit with swimbench compare, first commit this folder to git.',
@@ -83,28 +83,27 @@ export function nextStep(record: RunRecord): Block | undefined {
   return { kind: 'text', text, isUnbroken: true }
 }
 
-/** Those that `leadBlocks` shows. */
-function leadsToEdit(
-  typical: TypicalRoundTrip | undefined,
-  whole: MemberWork | undefined,
-): Pick<Lead, 'isForeign'>[] {
-  if (typical?.traced === undefined) return memberWorkLeads(whole)
-  if (hasLittleToGain(typical)) return []
-  const leads = shownLeads(typical, typical.traced)
-  return leads.length > 0 || isRanked(typical.traced) ? leads : memberWorkLeads(whole)
-}
-
 function isRanked({ work }: TracedSites): boolean {
   return (work?.samples ?? 0) >= SAMPLES.toRank
 }
 
-function shownLeads(typical: TypicalRoundTrip, traced: TracedSites): Lead[] {
+/** A function of the whole CPU use is among them if it has most of that, or if the round trip has no lead. */
+function shownLeads(
+  typical: TypicalRoundTrip | undefined,
+  whole: MemberWork | undefined,
+): WorkLead[] {
+  const ofWhole = memberWorkLeads(whole)
+  if (typical?.traced === undefined) return ofWhole
   // A wait for a CPU is the machine's, and would make every cost look small.
   const wholeS = typical.rttS - typical.peerS.preempted
-  return leadsOf(typical, traced)
-    .sort((one, other) => other.timeS - one.timeS)
-    .filter(({ timeS }, rank) => timeS >= wholeS * (rank === 0 ? WORTH.first : WORTH.further))
-    .slice(0, LEADS_MAX)
+  const all = hasLittleToGain(typical) ? [] : leadsOf(typical, typical.traced)
+  const ofTrip = chosenLeads(all.map(({ timeS, ...lead }) => ({ ...lead, share: timeS / wholeS })))
+  const places = ofTrip.flatMap(({ place }) => place ?? [])
+  const added = ofWhole.filter(
+    ({ place, share }) =>
+      place && !places.includes(place) && (places.length === 0 || share >= WORTH.most),
+  )
+  return chosenLeads([...ofTrip, ...added])
 }
 
 function hasLittleToGain(typical: TypicalRoundTrip): boolean {
@@ -127,7 +126,7 @@ function nothingText(traced: TracedSites): string {
   if (isRanked(traced)) return "the peer's work is spread out, and no function stands out"
   const trips = plural(roundTrips, 'traced round trip')
   if (isReplayed === undefined) return `no call or function stood out in ${trips}`
-  const remedy = isReplayed ? 'An idle machine gives more' : 'A shorter probe interval gives more'
+  const remedy = isReplayed ? 'An idle machine gives more' : 'Use flamegraph in place of run'
   return `${trips} gave too few samples to name a function. ${remedy}`
 }
 
@@ -153,7 +152,11 @@ function leadsOf(typical: TypicalRoundTrip, traced: TracedSites): Lead[] {
         cause.activity === 'waits' ||
         (ofWork.length === 0 && !waiting.includes(cause.function ?? '')),
     )
-    .map((site) => ({ text: siteText(site, traced), timeS: site.share * peerS[site.state] }))
+    .map((site) => ({
+      text: siteText(site, traced),
+      timeS: site.share * peerS[site.state],
+      place: site.cause.function,
+    }))
   return [...ofSites, ...ofWork, ...presentOf([handOverLead(typical, ownSites)])]
 }
 
@@ -162,7 +165,7 @@ function peerWorkLeads(work: TypicalWork, traced: TracedSites): WorkLead[] {
   const whole = "the peer's work"
   const text = foreignText(work, whole, traced)
   if (text === undefined) return workLeads(work, whole, traced)
-  return [{ text, share: work.mainLibrary?.share ?? 0, isForeign: true }]
+  return [{ text, share: work.mainLibrary?.share ?? 0 }]
 }
 
 /** Its cost is the time in which neither thread runs, and the work of waking one and putting the other to sleep. */
@@ -187,7 +190,9 @@ function siteText({ cause, share, rival }: TypicalSite, traced: TracedSites): st
   const whole = cause.activity === 'waits' ? 'its wait' : 'its work'
   const part = share >= MOST ? '' : `, for ${roundedPercent(share)} of ${whole}`
   const beside =
-    rival === undefined ? '' : `, while another thread runs ${withoutImportPath(rival)}`
+    rival === undefined
+      ? ''
+      : `, while another thread is in ${withoutImportPath(rival)}${sourceText(rival, traced)}`
   return `${siteClause(cause)}${sourceText(cause.function, traced)}${part}${beside}`
 }
 

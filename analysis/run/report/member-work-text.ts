@@ -1,10 +1,10 @@
-/** Says what to change in the members' whole work. It is the lead without an RTT, or if the round trips gave too few samples. */
+/** Says what to change in the members' whole work. It is the lead if the round trips have none, or if one function has most of it. */
 
 import { formatDurationShort } from '../../formatting/format.ts'
 import type { MemberWork } from '../../records/round-trip-steps.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { roundedPercent } from '../../stacks/graph/wording.ts'
-import { foreignText, LEADS_MAX, SAMPLES, WORTH, type WorkLead, workLeads } from './cost-text.ts'
+import { chosenLeads, foreignText, SAMPLES, WORTH, type WorkLead, workLeads } from './cost-text.ts'
 
 /** From this share on, the costs that every member has explain why no function stands out. */
 const MOSTLY_FIXED = 0.5
@@ -35,11 +35,12 @@ export function debugBuildSentence(work: MemberWork | undefined): string | undef
 
 /** Empty with too few samples. */
 export function memberWorkSentences(work: MemberWork | undefined): string[] {
-  if (work === undefined || work.samples < SAMPLES.toRank) return []
+  if (work === undefined) return []
   const foreign = foreignText(work, wholeOf(work), work)
   if (foreign !== undefined) return [foreign]
   const leads = memberWorkLeads(work)
   if (leads.length > 0) return leads.map(({ text }) => text)
+  if (work.samples < SAMPLES.toRank) return []
   const { schedulingShare, packetsShare } = work
   const nothing = `no function stands out in ${wholeOf(work)}`
   if (schedulingShare + packetsShare < MOSTLY_FIXED) return [nothing]
@@ -49,12 +50,9 @@ export function memberWorkSentences(work: MemberWork | undefined): string[] {
 }
 
 export function memberWorkLeads(work: MemberWork | undefined): WorkLead[] {
-  if (work === undefined || work.samples < SAMPLES.toRank) return []
-  if (foreignText(work, '', work) !== undefined) return []
-  return workLeads(work, wholeOf(work), work)
-    .sort((one, other) => other.share - one.share)
-    .filter(({ share }, rank) => share >= (rank === 0 ? WORTH.first : WORTH.further))
-    .slice(0, LEADS_MAX)
+  if (work === undefined || foreignText(work, '', work) !== undefined) return []
+  const leads = chosenLeads(workLeads(work, wholeOf(work), work))
+  return leads.filter(({ share }) => work.samples >= SAMPLES.toRank || share >= WORTH.most)
 }
 
 function wholeOf({ isUserOnly }: MemberWork): string {

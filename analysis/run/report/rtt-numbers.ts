@@ -18,6 +18,7 @@ import {
   probeIntervalFor,
   roughPercentile,
 } from '../../metrics/latency/missing-percentile.ts'
+import { countOf, errorsIn, replyName, requestsIn } from '../../metrics/latency/request-counts.ts'
 import { type TimedNouns, timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import { PERCENTILE_LABELS, type PercentileName } from '../../metrics/latency/summarize-latency.ts'
 import { rttSourceOf } from '../../metrics/measurement-methods.ts'
@@ -65,17 +66,25 @@ export function rttNumbers(record: RunRecord): HeadlineNumber[] {
     minor(numberOf('RTT max', formatDuration(rtt.max))),
     minor(numberOf('Jitter', formatDuration(rtt.jitter), 'standard deviation of RTT')),
     ...requestNumbers(record),
+    ...outcomeNumbers(record),
     ...packetRttNumbers(record).map(minor),
     ...sourceNumbers(record),
   ]
 }
 
-function unknownRtt({ rttWithheld, measuredUnder, traffic }: RunRecord): HeadlineNumber[] {
+function unknownRtt({
+  rttWithheld,
+  measuredUnder,
+  traffic,
+  outcomes,
+}: RunRecord): HeadlineNumber[] {
   if (rttWithheld === undefined) return [numberOf('RTT', 'unknown', 'not reported by the members')]
   // A warning has the cause and its remedy.
   if (measuredUnder.loopback === 'uncaptured') return [numberOf('RTT', 'unknown', rttWithheld)]
   if (traffic?.packetsPerMemberPerSecond === 0)
     return [numberOf('RTT', 'unknown', 'no packet was sent')]
+  if (outcomes && outcomes.unanswered === requestsIn(outcomes))
+    return [numberOf('RTT', 'unknown', 'no request was answered')]
   if (seemsOneWay(rttWithheld)) return [numberOf('RTT', 'unknown', rttWithheld)]
   const remedy = adviceOnFewMessages(rttWithheld) ?? REMEDY
   return [
@@ -100,6 +109,28 @@ function requestNumbers(record: RunRecord): HeadlineNumber[] {
         )
       : otherKindNumber(kind, kindName(kinds, at)),
   )
+}
+
+/** The requests that got no reply or an error. */
+function outcomeNumbers({ outcomes }: RunRecord): HeadlineNumber[] {
+  if (outcomes === undefined) return []
+  const errors = errorsIn(outcomes)
+  const all = requestsIn(outcomes)
+  const rowOf = (label: string, count: number, note = ''): HeadlineNumber[] =>
+    count === 0
+      ? []
+      : [
+          numberOf(
+            label,
+            formatPercent(count / all),
+            `${formatCount(count)} of ${plural(all, 'request')}${note}`,
+          ),
+        ]
+  return [
+    ...rowOf('No reply', outcomes.unanswered),
+    ...rowOf('Errors', countOf(errors), `; ${[...new Set(errors.map(replyName))].join(', ')}`),
+    ...rowOf('Reply unknown', outcomes.unread),
+  ]
 }
 
 /** Records of 0.10.0 have only these fields. */

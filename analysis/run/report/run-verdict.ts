@@ -12,7 +12,7 @@ import { decide, headlineOf } from '../../judgement/decide.ts'
 import { isCrashKind } from '../../judgement/failures/failure.ts'
 import { failuresOf } from '../../judgement/failures/failures-of.ts'
 import { errorLinesOf } from '../../judgement/failures/reported-failures.ts'
-import { findingOf, spoiledIn } from '../../judgement/findings/assess-run.ts'
+import { spoiledIn } from '../../judgement/findings/assess-run.ts'
 import { standingFindings } from '../../judgement/findings/use-of-run.ts'
 import { rateText } from '../../metrics/updates.ts'
 import { costClauses } from '../../peers/cost-numbers.ts'
@@ -26,7 +26,7 @@ import { type RunResults, resultsOfRun } from '../run-results.ts'
 import { headlineGroups } from './headline-numbers.ts'
 import { healingSentence, interruptionSentences } from './interruption-text.ts'
 
-/** So many error lines are mentioned. Many more deny the ✓. */
+/** So many error lines are mentioned. */
 const ERROR_LINES_OF_NOTE = 100
 const REPORTED_SHARE_MIN = 0.9
 
@@ -54,7 +54,7 @@ export function decideRun(record: RunRecord): Decision {
       .map(({ summary }) => summary)
   const shown = resultsOfRun(record)
   const errors = errorLinesOf(record)
-  const isMentioned = errors.lines >= ERROR_LINES_OF_NOTE && !findingOf(record, 'many-errors')
+  const isMentioned = errors.lines >= ERROR_LINES_OF_NOTE
   const sentence = (mark: Decision['mark']): string => {
     const clauses = [
       ...(found.length > 0 ? [] : figureClauses(record, shown)),

@@ -107,11 +107,6 @@ type Sweep = {
   readonly decision?: Decision | undefined
 }
 
-/** The report of a sweep. */
-export function surveyDocument(sweep: Sweep): Document {
-  return decidedSurvey(sweep).document
-}
-
 /** A sweep that has no lead and no failure gets no headline. */
 export function decidedSurvey(sweep: Sweep): { document: Document; decision: Decision } {
   const { lead, ...report } = sweepReport(sweep)

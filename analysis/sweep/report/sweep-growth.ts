@@ -31,9 +31,8 @@ type Series = { readonly name: string; readonly points: readonly MeasuredPoint[]
 
 type FigureGrowth = { readonly figure: RunsFigureName; readonly growth: Growth }
 
-/** `changesPerSecondMax` is only another name for the capacity. */
 export const COST_FIGURES = Object.entries(RUNS_FIGURES)
-  .filter(([key, { source }]) => source === 'peers' && key !== 'changesPerSecondMax')
+  .filter(([, { source }]) => source === 'peers')
   .map(([key]) => key as RunsFigureName)
 
 /** The figures that do not depend on the scenario: those of the join, of the rest before it, and the capacity. */

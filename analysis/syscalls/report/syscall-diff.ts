@@ -75,7 +75,7 @@ export function diffBlocks(diff: SyscallDiff, names: DiffNames, tools: DiffTools
 }
 
 /** Lists call counts first, then durations. */
-export function diffTable({ per, rows }: SyscallDiff): Table | undefined {
+function diffTable({ per, rows }: SyscallDiff): Table | undefined {
   if (rows.length === 0) return undefined
   const table = tableOfItems('System calls in A and B', rows, [
     textColumn('call', 0, ({ name }) => name),
@@ -96,7 +96,7 @@ function verdictCell({ presence, calls }: CallDiff): Cell {
   return text === 'vanished' || text === 'fewer' ? { text, tone: 'good' } : { text, look: 'quiet' }
 }
 
-export function diffTexts(diff: SyscallDiff, tools: DiffTools): string[] {
+function diffTexts(diff: SyscallDiff, tools: DiffTools): string[] {
   const { per, units, calls, workS, rtt } = diff
   const unit = (count: number) =>
     per === 'cycle' ? plural(count, timedNouns(diff).ping) : `${formatDuration(count)} long`

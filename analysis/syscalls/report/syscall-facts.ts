@@ -120,7 +120,7 @@ export function medianText({ count, p50S, maxS, intervals }: CallTiming): string
 }
 
 /** `from 83 µs to 366 µs (4.40 ×)`. Undefined if either value is unknown. */
-export function changeText(
+function changeText(
   { control, watched }: CaptureCost['cpuCores'],
   format: (value: number) => string,
 ): string | undefined {

@@ -14,7 +14,6 @@ import {
   otherFailureIn,
   type SearchedRun,
   shows,
-  withoutFormerNames,
 } from '../../../analysis/bisect/failure-search.ts'
 import type { Schedule } from '../../../analysis/check/random/schedule.ts'
 import type { Judgement } from '../../../analysis/check/result.ts'
@@ -27,16 +26,16 @@ import {
 } from '../../../analysis/judgement/failures/failure.ts'
 import type { Bisection, BisectionCommit, CaseRuns } from '../../../analysis/records/bisection.ts'
 import type { StoredFailure } from '../../../analysis/records/failures.ts'
+import { UnmeasurableError } from '../../building/checkout/build-checkout.ts'
+import type { Revision } from '../../building/checkout/revision.ts'
 import { repeatCase } from '../../check/check.ts'
 import type { CasePlan } from '../../check/plan.ts'
 import type { RandomSide } from '../../check/random/runner.ts'
 import { UserError } from '../../machine/errors.ts'
-import { UnmeasurableError } from '../../measurements/building/build-checkout.ts'
-import type { Revision } from '../../measurements/building/revision.ts'
-import type { Build } from '../../measurements/building/side.ts'
 import type { Context } from '../../measurements/experiment/engine.ts'
 import { pinConditions } from '../../measurements/experiment/storage.ts'
 import { seedOf } from '../../measurements/experiment/trial.ts'
+import type { Build } from '../../measurements/sides/side.ts'
 import {
   openRange,
   readBisection,
@@ -82,7 +81,7 @@ export async function bisectCase(
   const options = { ...limits, preset: run.preset, protocol: run.protocol, warmupMs: run.warmupMs }
   const looks = lookSchedule(Math.min(FIRST_RUNS, runs), runs)
   const bisection: Bisection = resumed
-    ? reopened(await readBisection(resumed), range)
+    ? reopened(await readBisection(resumed))
     : {
         ...range,
         metric: name,
@@ -182,14 +181,10 @@ async function judgeCommit(
       if (signal.aborted) return undefined
       judged.push(judgements)
     }
-    if (!endsStep || !bisection.signatures)
-      follow(bisection, sought, judged[1] ?? [], judged[2] ?? [])
+    const isLast = count === looks.at(-1)
+    if (!endsStep) follow(bisection, sought, judged[1] ?? [], judged[2] ?? [], isLast)
     const signatures = bisection.signatures ?? []
-    const counted = judged.map((runs) =>
-      runs
-        .filter((run) => isEvidence(run, bisection))
-        .map((run) => (bisection.sought?.length ? withoutFormerNames(run) : run)),
-    )
+    const counted = judged.map((runs) => runs.filter((run) => isEvidence(run, bisection)))
     for (const [at, runs] of judged.entries()) {
       const where = measured[at]?.sha.slice(0, 8)
       const starved = runs.filter(
@@ -206,7 +201,6 @@ async function judgeCommit(
       const caseRuns = countCaseRuns(ofBad, signatures)
       Object.assign(endsStep ?? {}, { caseRuns, blocks: caseRuns.runs })
     }
-    const isLast = count === looks.at(-1)
     const caseRuns = countCaseRuns(ofCommit, signatures)
     const decision = endsStep
       ? decideRate(countSought(ofCommit, signatures), bisection, isLast)
@@ -242,18 +236,23 @@ function decideCaseEnds(good: CaseRuns, bad: CaseRuns, count: number, isLast: bo
     : decideRateEnds({ good, bad }, isLast)
 }
 
-/** Chooses the schedule's own failure, or else that of whichever end fails more often. */
+/**
+ * Chooses the schedule's own failure, or else that of whichever end fails more often. A schedule's signature may be rare, so it is
+ * given up only if neither end has shown it by the last look. Early releases gave some failures other signatures.
+ */
 function follow(
   bisection: Bisection,
   sought: string | undefined,
   good: readonly SearchedRun[],
   bad: readonly SearchedRun[],
+  isLastLook: boolean,
 ): void {
   const rateOf = (runs: readonly SearchedRun[]): number =>
     runs.filter(({ shown }) => shown.length > 0).length / runs.length
   const ofEnds =
     rateOf(bad) >= rateOf(good) ? failuresToFollow(bad, good) : failuresToFollow(good, bad)
-  const followed = sought === undefined ? ofEnds : failuresNamed(sought, good, bad)
+  const named = sought === undefined ? undefined : failuresNamed(sought, [...bad, ...good])
+  const followed = named && (named.length > 0 || !isLastLook) ? named : ofEnds
   const signatures = followed.map(({ signature }) => signature)
   bisection.signatures = signatures.length === 0 && sought !== undefined ? [sought] : signatures
   bisection.sought = followed

@@ -3,6 +3,7 @@
 import type { Schedule } from '../../../analysis/check/random/schedule.ts'
 import { type CaseName, RANDOM } from '../../../analysis/conformance/guarantees.ts'
 import type { Bisection } from '../../../analysis/records/bisection.ts'
+import type { Revision } from '../../building/checkout/revision.ts'
 import { planLoopback } from '../../check/loopback-cases.ts'
 import {
   caseAmong,
@@ -20,12 +21,11 @@ import {
   toggle,
   withDefaults,
 } from '../../machine/option.ts'
-import { requireNetwork } from '../../measurements/building/network-needs.ts'
-import type { Revision } from '../../measurements/building/revision.ts'
 import type { Context } from '../../measurements/experiment/engine.ts'
 import type { MeasurementHandle } from '../../measurements/measurement.ts'
 import { methodOptions, projectFrom } from '../../measurements/options.ts'
 import type { Session } from '../../measurements/session.ts'
+import { requireNetwork } from '../../measurements/sides/network-needs.ts'
 import { protocolOptions, settingsRequest } from '../../run/options/protocol.ts'
 import { foldersOf } from '../../store/out-folders.ts'
 import type { CaseBisectRequest, CommitPlan } from './bisect-case.ts'

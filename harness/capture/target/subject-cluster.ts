@@ -12,6 +12,7 @@ import { formationError } from '../../cluster/formation.ts'
 import { memberPid, unreachedWarning } from '../../cluster/processes/member-pid.ts'
 import type { Slot } from '../../cluster/processes/slot.ts'
 import type { ToolLaunch } from '../../cluster/processes/tool-launch.ts'
+import { completeRecipe } from '../../cluster/recipe/choose-network.ts'
 import { withRecipe } from '../../cluster/recipe/find-recipe.ts'
 import type { Trial } from '../../cluster/recipe/trial.ts'
 import { startTrialCluster, type TrialSpec } from '../../cluster/trial-cluster.ts'
@@ -31,10 +32,10 @@ import { CaptureFaults, type FaultPlan, NO_FAULTS } from './capture-faults.ts'
 import { CapturePeers } from './capture-peers.ts'
 import { ClusterTraffic } from './replay/cluster-traffic.ts'
 import { type MemberListener, observerOf, StartedMember } from './started-member.ts'
-import { HOST, type Member, type Target, targetOf } from './target.ts'
+import { HOST, type Member, type Target, type TargetRequest, targetOf } from './target.ts'
 import { isLoopback, type TargetAddress } from './target-address.ts'
 
-export type SubjectClusterOptions = {
+export type SubjectClusterOptions = Pick<TargetRequest, 'basePort' | 'network'> & {
   readonly nodes: number
   readonly peers?: number | undefined
   readonly updates?: UpdateLoad | undefined
@@ -70,8 +71,9 @@ export async function startSubjectCluster(
   subject: Subject,
   options: SubjectClusterOptions,
 ): Promise<Target> {
-  const { faults, peers, nodes, note } = options
-  const needs = await clusterNeeds({ ...(faults?.request ?? NO_FAULTS), peers, nodes })
+  const { faults, peers, nodes, basePort = 0, network, note } = options
+  const request = faults?.request ?? { ...NO_FAULTS, network }
+  const needs = await clusterNeeds({ ...request, peers, nodes, basePort })
   const { program, protocol } = subject
   return await withRecipe(
     { program, protocol, needs, note, signal: options.signal },
@@ -97,7 +99,17 @@ async function startTarget(
   const { updates } = options
   await using resources = new AsyncDisposableStack()
   const traffic = new ClusterTraffic()
-  const spec = { ...clusterSpec(subject, options, traffic), trial }
+  const scenario = options.faults?.scenario
+  const ofScenario = scenario?.world === 'virtual-network' ? 'virtual' : 'loopback'
+  const network = scenario ? ofScenario : options.network
+  const request = {
+    program,
+    nodes: options.nodes,
+    basePort: options.basePort ?? 0,
+    hasOnePort: options.peers !== undefined,
+  }
+  const recipe = await completeRecipe({ ...request, network }, trial.recipe)
+  const spec = { ...clusterSpec(subject, options, traffic), trial, recipe }
   const faults = options.faults && new CaptureFaults(options.faults)
   const started = resources.use(await startTrialCluster(spec, faults?.observer))
   const { cluster, formation, probes, conduct, loopback, workload } = started
@@ -206,7 +218,7 @@ function clusterSpec(
   { program, protocol }: Subject,
   options: SubjectClusterOptions,
   traffic: ClusterTraffic,
-): TrialSpec {
+): Omit<TrialSpec, 'recipe'> {
   const { nodes, address, keyFile, launch, isUnderTool, outputPath, signal, faults } = options
   const lastAddress = address && { host: address.host ?? HOST, port: address.port }
   const needsMembership =
@@ -221,12 +233,8 @@ function clusterSpec(
     signal,
     lastAddress,
     outputPath,
-    basePort: 0,
     seed: faults?.request.seed ?? randomInt(SEED_MAX),
-    ...(faults && {
-      isVirtual: faults.scenario.world === 'virtual-network',
-      forwarding: faults.scenario.forwarding,
-    }),
+    forwarding: faults?.scenario.forwarding,
     ...(!needsMembership && { eventWaitMs: EVENT_WAIT_MS.short }),
     reportMs: REPORT_MS,
     // A loopback address that the user chose needs no key, so that their own agents can join it.

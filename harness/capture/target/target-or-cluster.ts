@@ -130,7 +130,7 @@ export async function openTargetOrCluster(
     if (target.isOurs) note?.(`Started an agent on ${target.address}, pid ${target.pid}.`)
     return target
   }
-  if (note !== undefined && !isOurAgent(request.subject))
+  if (note !== undefined && !isOurAgent(request))
     await announceUntimed({ note }, 'There will be no RTT from packets')
   const subject = await subjectOf(options, profiler === undefined ? 'tracing' : 'profiling')
   const isUnderTool = profiler?.tool.attaches === false
@@ -157,6 +157,8 @@ export async function openTargetOrCluster(
   const target = await startSubjectCluster(subject, {
     faults,
     peers,
+    basePort: request.basePort,
+    network: request.network,
     address,
     keyFile,
     isUnderTool,
@@ -171,9 +173,9 @@ export async function openTargetOrCluster(
   return target
 }
 
-function isOurAgent(subject: TargetRequest['subject'] = swimbench): boolean {
+function isOurAgent({ subject = swimbench, folder }: TargetRequest): boolean {
   if (typeof subject === 'object' && 'program' in subject) return subject.program.isOurs
-  return findImplementation(subject) === swimbench
+  return findImplementation(subject, folder) === swimbench
 }
 
 /** Refuses peers for anything but a new cluster in the virtual network, before any process is looked up. */
@@ -217,7 +219,7 @@ async function localClusterKey(seeds: readonly string[]): Promise<string | undef
 /** Opens the subject with the settings of a capture. */
 export async function subjectOf(
   {
-    request: { subject = swimbench },
+    request: { subject = swimbench, folder },
     probeIntervalMs,
     load,
     updates,
@@ -228,7 +230,7 @@ export async function subjectOf(
   purpose: keyof typeof INTERVAL_MS,
 ): Promise<Subject> {
   if (typeof subject === 'object' && 'program' in subject) return subject
-  const implementation = findImplementation(subject)
+  const implementation = findImplementation(subject, folder)
   const kind = implementation === swimbench ? 'builtIn' : implementation.warmupMs ? 'slow' : 'other'
   const { delayMs = 0, jitterMs = 0 } = faults?.weather ?? {}
   const defaultIntervalMs = Math.max(

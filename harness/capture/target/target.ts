@@ -29,6 +29,11 @@ export type TargetRequest = {
   readonly pid?: number | undefined
   /** The implementation to start a cluster of. A `Subject` that was opened earlier keeps its settings. */
   readonly subject?: SubjectSpec | Subject | undefined
+  /** If the subject is that of the last `run`: its folder, and the options of its cluster. */
+  readonly folder?: string
+  readonly nodes?: number | undefined
+  readonly basePort?: number | undefined
+  readonly network?: 'loopback' | 'virtual' | undefined
 }
 
 /** A running member of a started cluster. */

@@ -8,13 +8,13 @@ const LONG_PARTITION_S = 30
 
 export const cutLink: Case = {
   summary: 'One cut link gets no member declared dead.',
-  conditions: ['cut'],
+  injectsNetworkFaults: true,
   run: (trial) => expectTolerated(trial, trial.pickVictim(), [trial.pickVictim()], { cut: true }),
 }
 
 export const udpBlocked: Case = {
   summary: 'A member that is reachable only over TCP stays alive.',
-  conditions: ['cut', 'protocol'],
+  injectsNetworkFaults: true,
   run(trial) {
     const victim = trial.pickVictim()
     return expectTolerated(trial, victim, trial.membersExcept(victim), {
@@ -26,7 +26,7 @@ export const udpBlocked: Case = {
 
 export const interfaceDown: Case = {
   summary: 'A member whose sends fail notices that it is alone.',
-  conditions: ['interfaceDown'],
+  injectsNetworkFaults: true,
   mayEndSplit: true,
   async run(trial) {
     const victim = trial.pickVictim()
@@ -38,7 +38,7 @@ export const interfaceDown: Case = {
 
 export const shortPartition: Case = {
   summary: 'Views converge after a split that ends at the first death.',
-  conditions: ['cut'],
+  injectsNetworkFaults: true,
   async run(trial) {
     const minority = [trial.pickVictim(), trial.pickVictim()]
     await trial.separate(minority, trial.membersExcept(...minority), { cut: true })
@@ -50,7 +50,7 @@ export const shortPartition: Case = {
 
 export const longPartition: Case = {
   summary: 'Views converge after both sides have given each other up.',
-  conditions: ['cut'],
+  injectsNetworkFaults: true,
   isSlow: true,
   async run(trial) {
     const { retentionS, repairS, settleS } = trial.limits
@@ -63,7 +63,7 @@ export const longPartition: Case = {
 
 export const stalePackets: Case = {
   summary: 'Late packets cause no lasting resurrection and no flood.',
-  conditions: ['hold'],
+  injectsNetworkFaults: true,
   judgesTraffic: true,
   mayEndSplit: true,
   isSlow: true,

@@ -132,21 +132,18 @@ export function randomSide(
   )
   const detectionMs = 1000 * expectationsUnder(Object.fromEntries(typical)).limits.detectionS
   const paceMs = Math.min(PACE_MS.max, Math.max(PACE_MS.min, PACE_MS.detectionShare * detectionMs))
-  const lacks = (condition: string): boolean =>
-    simulator?.unsupported?.some((one) => one === condition) === true
   const simulation = simulator === undefined ? 'agent-simulation' : 'library-simulation'
   const isPossible = (kind: StepKind): boolean => {
     const fault = faultOf(kind)
     if (fault === undefined) return true
-    const { backends, condition, setting } = fault
+    const { backends, setting } = fault
     if (!backends.includes(isSimulated ? simulation : 'processes')) return false
-    if (setting !== undefined) return program.overridable?.includes(setting) === true
-    return condition === undefined || !lacks(condition)
+    return setting === undefined || program.overridable?.includes(setting) === true
   }
   const repertoire: Repertoire = {
     kinds: STEP_KINDS.filter(isPossible),
     features,
-    filtersBySize: !isSimulated || (simulator !== undefined && !lacks('largerThanBytes')),
+    filtersBySize: !isSimulated || simulator !== undefined,
     hasUncheckedBuild: unchecked !== undefined,
     paceMs,
     updateBytesMax(drawn) {

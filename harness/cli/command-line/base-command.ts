@@ -6,7 +6,6 @@
 import { stripVTControlCharacters } from 'node:util'
 import { Command, Flags, type Interfaces } from '@oclif/core'
 import type { Document, Link } from '../../../analysis/documents/document.ts'
-import { withFormerJson } from '../../library/host-call.ts'
 import { maskedJson, maskSecrets } from '../../machine/credentials.ts'
 import type { Input } from '../../machine/option.ts'
 import { isOutputOption, type OutputOption } from '../../pages/output-formats.ts'
@@ -65,7 +64,7 @@ export abstract class BaseCommand extends Command {
 
   /** Escaping control characters does not change the parsed value of the JSON. */
   protected override logJson(value: unknown): void {
-    process.stdout.write(`${this.#escapeText(maskedJson(withFormerJson(value), 2))}\n`)
+    process.stdout.write(`${this.#escapeText(maskedJson(value, 2))}\n`)
   }
 }
 

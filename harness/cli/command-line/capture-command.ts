@@ -51,10 +51,10 @@ export abstract class CaptureCommand extends ScenarioCommand {
     const files = filesOfCapture(captureRecord, folders)
     await this.show(documentOf(captureRecord), files)
     if (writeFailure !== undefined) throw writeFailure
-    exitAfter(
-      captureRecord.warnings.some(({ code }) => code === 'scenario-failed') && 'not-done',
-      captureRecord.outcome === 'interrupted' && 'stopped',
-    )
+    exitAfter({
+      hasFailed: captureRecord.warnings.some(({ code }) => code === 'scenario-failed'),
+      isInterrupted: captureRecord.outcome === 'interrupted',
+    })
     if (open) await this.openPage(pageIn(files, captureRecord.id))
     return captureRecord
   }

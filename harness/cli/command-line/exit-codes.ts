@@ -1,12 +1,12 @@
 /** The one place that sets the exit code of a command that did not throw. */
 
-import { decide, exitCodeUnder, type Question } from '../../../analysis/judgement/decide.ts'
+import { exitCodeUnder } from '../../../analysis/judgement/decide.ts'
 import type { Decision } from '../../../analysis/records/decision.ts'
 import { EXIT_CODES } from '../../../analysis/records/exit-codes.ts'
 
 /** `failOn` are the values of `--fail-on`. An interruption takes precedence over every verdict. */
 export function exitWith(
-  decision: Decision,
+  decision: Pick<Decision, 'exitCodes'>,
   failOn: readonly string[] = [],
   isInterrupted = false,
 ): void {
@@ -14,6 +14,7 @@ export function exitWith(
 }
 
 /** For a command whose result makes no claim, and so has no decision of its own. */
-export function exitAfter(...findings: NonNullable<Question['findings']>): void {
-  exitWith(decide({ evidence: [], findings }))
+export function exitAfter({ hasFailed = false, isInterrupted = false }): void {
+  const none = hasFailed ? EXIT_CODES.error : EXIT_CODES.passed
+  exitWith({ exitCodes: { none } }, [], isInterrupted)
 }

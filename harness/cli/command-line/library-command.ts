@@ -38,7 +38,6 @@ export abstract class LibraryCommand extends ScenarioCommand {
       readOptions(terminalOptions, { ui, uiAt, quiet }),
     )
     session.failOn = failOn
-    session.isAttended = process.stdout.isTTY === true && !this.jsonEnabled()
     const print = async ({ document, files, output }: Report): Promise<void> => {
       if (output === undefined) await this.show(document, files)
       else this.log(output.trimEnd())
@@ -99,7 +98,7 @@ async function exitFor(
   if ('problems' in outcome) return exitWith(outcome.decision, failOn, signal.aborted)
   if ('reportInput' in outcome) {
     const { decisionOf } = await import('../../../analysis/compare/report/comparison-verdict.ts')
-    return exitWith(decisionOf(outcome.result), failOn, outcome.isInterrupted)
+    return exitWith(decisionOf(outcome.result), outcome.failOn, outcome.isInterrupted)
   }
   const { runDecision } = await import('../../../analysis/run/report/run-verdict.ts')
   exitWith(runDecision(outcome.result), failOn)

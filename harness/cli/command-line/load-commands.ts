@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { findPackageJSON } from 'node:module'
 import { dirname, extname, join, relative } from 'node:path'
 import type { Command, Config, Interfaces } from '@oclif/core'
-import { ownWordsFor } from './read-call.ts'
+import { commandNamed } from './read-call.ts'
 
 /** In a build, this file beside the commands folder has the help of every command. */
 export const DESCRIPTIONS_FILE = 'commands.json'
@@ -30,7 +30,7 @@ export function loadBareConfig(): Promise<Config> {
 /** oclif imports every command that it finds, so it gets only the requested one if that is built in. */
 export function loadConfig(argv: readonly string[]): Promise<Config> {
   const [word = ''] = argv.filter((one) => one !== 'help')
-  const [name = ''] = ownWordsFor(word)
+  const name = commandNamed(word)
   const isBuiltIn =
     /^[a-z-]+$/.test(name) &&
     [name, name + EXTENSION].some((file) => existsSync(join(COMMANDS, file)))

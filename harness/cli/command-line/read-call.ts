@@ -39,11 +39,10 @@ export function readCall(argv: readonly string[], ids: readonly string[]): Call 
   if (name === undefined) return { asks: 'list' }
   const help = flags.includes('-h') && !flags.includes('--help') ? 'short-help' : 'help'
   const asks = isHelp ? help : 'command'
-  const [commandName = '', ...aliasFlags] = ownWordsFor(name)
+  const commandName = commandNamed(name)
   const subcommandId = `${commandName}:${rest[0]}`
-  if (ids.includes(subcommandId))
-    return { asks, id: subcommandId, argv: [...aliasFlags, ...rest.slice(1)] }
-  if (ids.includes(commandName)) return { asks, id: commandName, argv: [...aliasFlags, ...rest] }
+  if (ids.includes(subcommandId)) return { asks, id: subcommandId, argv: rest.slice(1) }
+  if (ids.includes(commandName)) return { asks, id: commandName, argv: rest }
   if (name.startsWith('-')) {
     const suggestion = `The command comes first, as in: swimbench run ${words.join(' ')}`
     refuse(`missing command before ${name}`, suggestion)
@@ -56,25 +55,19 @@ function suggestSimilar(name: string, ids: readonly string[]): string {
   const closestName =
     closest(name, names) ?? names.find((one) => name.length > 2 && one.startsWith(name))
   if (closestName === undefined) return 'swimbench --help lists all commands.'
-  return `Did you mean swimbench ${ownWordsFor(closestName)[0]}?`
+  return `Did you mean swimbench ${commandNamed(closestName)}?`
 }
 
-/** Hidden aliases: former command names and names from other tools, each with the words that replace it. */
-const ALIASES: Readonly<Record<string, readonly string[]>> = {
-  // Former names.
-  'analyze-trace': ['trace-syscalls'],
-  floor: ['bare-rtt'],
-  runs: ['report', '--runs-and-captures'],
-  visualize: ['report', '--charts'],
-  // Names that newcomers try.
-  bench: ['run'],
-  benchmark: ['run'],
-  diff: ['compare'],
-  list: ['report'],
-  ls: ['report'],
-  profile: ['flamegraph'],
-  strace: ['trace-syscalls'],
-  trace: ['trace-syscalls'],
+/** Hidden aliases: names from other tools that newcomers try, each with our command. */
+const ALIASES: Readonly<Record<string, string>> = {
+  bench: 'run',
+  benchmark: 'run',
+  diff: 'compare',
+  list: 'report',
+  ls: 'report',
+  profile: 'flamegraph',
+  strace: 'trace-syscalls',
+  trace: 'trace-syscalls',
 }
 
 const START_HINT = 'swimbench run measures a cluster; swimbench cluster starts an interactive one.'
@@ -98,9 +91,9 @@ const HINTS: Readonly<Record<string, string>> = {
 
 export const OTHER_NAMES: readonly string[] = Object.keys(ALIASES)
 
-/** Expands an alias into a command name and its flags. Any other name is returned unchanged. */
-export function ownWordsFor(name: string): readonly string[] {
-  return entry(ALIASES, name) ?? [name]
+/** Expands an alias into a command name. Any other name is returned unchanged. */
+export function commandNamed(name: string): string {
+  return entry(ALIASES, name) ?? name
 }
 
 /** Ignores inherited properties, because a user can type `constructor`. */

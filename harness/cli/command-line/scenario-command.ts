@@ -16,25 +16,20 @@ export abstract class ScenarioCommand extends ReportCommand {
       scenarioIndex < 0
         ? undefined
         : (/=(.*)/.exec(this.argv[scenarioIndex] ?? '')?.[1] ?? this.argv[scenarioIndex + 1])
-    const own = table['scenario'] ? await withScenario({}, scenario) : {}
-    const ownFlags = flagsOf(own)
     const { args, baseFlags, strict } = this.ctor
-    const allFlags = { ...this.ctor.flags, ...ownFlags }
+    const names = ['json', 'help', ...Object.keys({ ...baseFlags, ...this.ctor.flags })]
+    const own = table['scenario'] ? await withScenario({}, scenario, names) : {}
     const parsed = await this.parse({
       args,
       baseFlags,
       strict,
-      flags: allFlags,
+      flags: { ...this.ctor.flags, ...flagsOf(own) },
       enableJsonFlag: true,
     })
     const words = strict
       ? Object.values<string | string[]>(parsed.args).flat()
       : parsed.argv.map(String)
-    // A flag that the scenario declares is its own, so ours of that name is not set.
-    const flags = Object.fromEntries(
-      Object.entries(parsed.flags).filter(([flag]) => !Object.hasOwn(ownFlags, flag)),
-    )
-    const ours = inputOf({ ...table, ...terminalOptions }, flags)
-    return { args: words, flags, input: { ...ours, ...inputOf(own, parsed.flags) } }
+    const { flags } = parsed
+    return { args: words, flags, input: inputOf({ ...table, ...terminalOptions, ...own }, flags) }
   }
 }

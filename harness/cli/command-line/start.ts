@@ -65,9 +65,7 @@ async function dispatch(argv: readonly string[], bundled: Bundled | undefined): 
     commands.map(({ id }) => id),
   )
   if (call.asks === 'command') {
-    const result = await config.runCommand(call.id, [...call.argv])
-    const { copyToFormerFolder } = await import('../compat/former-folders.ts')
-    await copyToFormerFolder(call.id, argv, result)
+    await config.runCommand(call.id, [...call.argv])
   } else {
     process.stdout.write(`${await helpFor(call, commands)}\n`)
   }

@@ -29,7 +29,6 @@ type Display = { note(text: Text): void; close(): void }
 export class TerminalSession implements Session, AsyncDisposable {
   page: LivePage | undefined
   failOn: Session['failOn']
-  isAttended: Session['isAttended']
   onStored: Session['onStored']
   /** Answers the first Ctrl-C. */
   onInterruption = (): void =>

@@ -26,7 +26,7 @@ export default class Check extends LibraryCommand {
   static override args = {
     subject: Args.string({
       description:
-        "The subject to check: a name such as memberlist or foca@1.0.0, a folder such as ., an adapter file, or a command such as './mine --bind {address} --join {seeds}'. Default: swimbench.adapter.ts, or else the built-in agent.",
+        "The subject to check: a name such as memberlist or foca@1.0.0, a folder such as ., an adapter file, or a command such as './mine --bind {address} --join {seeds}'. Default: swimbench.adapter.ts, the program of the last run in this folder, or else the built-in agent.",
       multiple: true,
       ignoreStdin: true,
     }),

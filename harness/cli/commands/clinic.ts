@@ -31,7 +31,7 @@ export const clinicArgs = {
   }),
   subject: Args.string({
     description:
-      "A Node.js implementation: a folder, an adapter file, or a command such as 'node mine.js {address} {seeds}'. Default: swimbench.adapter.ts, or else the built-in agent.",
+      "A Node.js implementation: a folder, an adapter file, or a command such as 'node mine.js {address} {seeds}'. Default: swimbench.adapter.ts, the program of the last run in this folder, or else the built-in agent.",
     ignoreStdin: true,
   }),
 }

@@ -2,16 +2,16 @@
 
 import { Args } from '@oclif/core'
 import { listenForInterruption } from '../../machine/interruption.ts'
-import { readOptions } from '../../machine/option.ts'
+import { readOptions, withDefaults } from '../../machine/option.ts'
 import { nodesFrom } from '../../peers/peer-options.ts'
 import { protocolOptions } from '../../run/options/protocol.ts'
 import { openMeasured } from '../../run/options/subject.ts'
 import { directOptions } from '../../run/run-options.ts'
-import { subjectOrDefault } from '../../subjects/default-subject.ts'
+import { resolveSubject } from '../../subjects/default-subject.ts'
 import { membersOf, subjectIn } from '../../subjects/typed-commands.ts'
 import { BaseCommand } from '../command-line/base-command.ts'
 import { exitAfter } from '../command-line/exit-codes.ts'
-import { flagsOf, inputOf, valuesOf } from '../flags/option-flags.ts'
+import { flagsOf, inputOf } from '../flags/option-flags.ts'
 
 const { nodes, peers, basePort, transport, seed } = directOptions
 const options = { nodes, peers, basePort, transport, seed, ...protocolOptions }
@@ -38,7 +38,7 @@ export default class ClusterCommand extends BaseCommand {
   static override args = {
     subject: Args.string({
       description:
-        'A name, a folder, an adapter file or a quoted command, as for run. Default: swimbench.adapter.ts, or else the built-in agent.',
+        'A name, a folder, an adapter file or a quoted command, as for run. Default: swimbench.adapter.ts, the program of the last run in this folder, or else the built-in agent.',
       multiple: true,
       ignoreStdin: true,
     }),
@@ -47,24 +47,23 @@ export default class ClusterCommand extends BaseCommand {
 
   override async run(): Promise<void> {
     const { args, flags } = await this.parse(ClusterCommand)
-    const values = valuesOf(options, flags)
-    const subject = subjectIn(args.subject ?? [])
-    const nodes = nodesFrom(
-      readOptions(options, inputOf(options, flags)),
-      membersOf(subject) ?? values.nodes,
-    )
+    const input = inputOf(options, flags)
     const note = (text: string): void => this.log(text)
-    const spec = subjectOrDefault(subject, note)
-    const { program, protocol } = await openMeasured(spec, values, note)
+    const subject = subjectIn(args.subject ?? [])
+    const { spec, folder, cluster } = await resolveSubject(subject, input, note)
+    const given = readOptions(options, { ...input, ...cluster })
+    const values = withDefaults(options, given)
+    const nodes = nodesFrom(given, membersOf(spec) ?? values.nodes)
+    const { program, protocol } = await openMeasured(spec, { ...values, folder }, note)
     using interruption = listenForInterruption(() => this.log('\nStopping all agents.'))
     const { signal } = interruption
     const { runClusterPrompt } = await import('../interactive/cluster-prompt.ts')
     try {
       const failures = await runClusterPrompt({ ...values, nodes, program, protocol, signal })
-      exitAfter(failures > 0 && process.stdin.isTTY !== true && 'not-done')
+      exitAfter({ hasFailed: failures > 0 && process.stdin.isTTY !== true })
     } catch (error) {
       if (!signal.aborted) throw error
     }
-    if (signal.aborted) exitAfter('stopped')
+    if (signal.aborted) exitAfter({ isInterrupted: true })
   }
 }

@@ -1,7 +1,5 @@
 /** `swimbench compare`: compares the performance of commits or implementations. */
 import { Args } from '@oclif/core'
-import { gateNote } from '../../../analysis/compare/report/gate-note.ts'
-import { EXIT_CODES } from '../../../analysis/records/exit-codes.ts'
 import { compareOptions, performCompare } from '../../compare/perform-compare.ts'
 import { choice, repeatable } from '../../machine/option.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
@@ -11,7 +9,7 @@ import { terminalOptions, uiFlags } from '../flags/terminal-options.ts'
 const exitOptions = {
   failOn: repeatable(
     choice(['regression', 'any-regression', 'inconclusive'])(
-      'The result that makes the command fail. It exits 99 if anything got worse (any-regression) or if a primary metric did (regression), and 3 if those are undecided (inconclusive). May be given more than once.',
+      'Turn on the gate. It exits 99 after a regression, and 1 if the sides could not be measured. With inconclusive, an inconclusive answer exits 3 too. any-regression means the same as regression.',
     ),
   ),
 }
@@ -19,7 +17,7 @@ const exitOptions = {
 export default class Compare extends LibraryCommand {
   static override summary = 'Compare the performance of commits or implementations.'
   static override description =
-    'Answers Regression, Improvement, No regression, Not measured or Inconclusive. Each commit is built outside the working tree. For the built-in agent and libraries, the cost of a member in a large cluster is counted first. Both sides are then timed together, so that machine noise affects them alike, and traced where needed to name the function or system call that changed. A stored result of the same code and flags is reused unless you pass --measure. Exit codes: 0 compared, 1 with --fail-on if the machine prevented the timing, 99 regression with --fail-on regression or any-regression, 3 inconclusive with --fail-on inconclusive, 130 interrupted (finished blocks are kept).'
+    'Answers Regression, Improvement, No regression, Not measured or Inconclusive. Each commit is built outside the working tree. For the built-in agent and libraries, the cost of a member in a large cluster is counted first. Both sides are then timed together, so that machine noise affects them alike, and traced where needed to name the function or system call that changed. A stored result of the same code and flags is reused unless you pass --measure. Exit codes with --fail-on: 99 regression, 1 not measured, 3 inconclusive (only with --fail-on inconclusive). Otherwise 0, or 130 interrupted (finished blocks are kept).'
   static override usage = 'compare [BASE] [CANDIDATE] [FLAGS]'
   static override examples = [
     {
@@ -33,7 +31,7 @@ export default class Compare extends LibraryCommand {
     {
       description: 'In a pipeline: measure again and write a comment for the pull request',
       command:
-        '<%= config.bin %> compare main HEAD --measure --fail-on any-regression --markdown comment.md',
+        '<%= config.bin %> compare main HEAD --measure --fail-on regression --markdown comment.md',
     },
     {
       description: 'Runs that were recorded before',
@@ -97,15 +95,8 @@ export default class Compare extends LibraryCommand {
   override async run(): Promise<unknown> {
     const { args, flags, input } = await this.parseOptions(compareOptions)
     const { failOn } = valuesOf(exitOptions, flags)
-    const result = await this.performAndReport(
-      input,
-      (options, session) => performCompare(args, options, session, failOn),
-      failOn,
+    return await this.performAndReport(input, (options, session) =>
+      performCompare(args, options, session, failOn),
     )
-    if ('verdict' in result && process.exitCode !== EXIT_CODES.interrupted) {
-      const note = gateNote(result, failOn ?? [], input['resume'] !== undefined)
-      if (note !== undefined) this.logToStderr(note)
-    }
-    return result
   }
 }

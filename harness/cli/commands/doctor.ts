@@ -1,13 +1,12 @@
 /** `swimbench doctor`: checks this machine, remote hosts or a member program. */
 
-import { join } from 'node:path'
 import { Args } from '@oclif/core'
 import type { DoctorCheck } from '../../machine/doctor/doctor-check.ts'
 import { listenForInterruption } from '../../machine/interruption.ts'
-import { integer, refuse, toggle } from '../../machine/option.ts'
+import { integer, readOptions, refuse, toggle } from '../../machine/option.ts'
 import { hostsFrom, hostsOptions } from '../../run/options/common.ts'
 import { directOptions } from '../../run/run-options.ts'
-import { ADAPTER_FILE, hasAdapter, nearestFolder } from '../../subjects/project-folder.ts'
+import { ADAPTER_FILE } from '../../subjects/project-folder.ts'
 import { subjectIn } from '../../subjects/typed-commands.ts'
 import { BaseCommand } from '../command-line/base-command.ts'
 import { exitAfter } from '../command-line/exit-codes.ts'
@@ -41,7 +40,7 @@ export default class Doctor extends BaseCommand {
   static override usage = 'doctor [SUBJECT]'
   static override args = {
     subject: Args.string({
-      description: `Check that this subject can be measured: a quoted command, a folder, an adapter file or a name. Without it, the machine is checked, and ${ADAPTER_FILE} if there is one.`,
+      description: `Check that this subject can be measured: a quoted command, a folder, an adapter file or a name. Without it, the machine is checked, and then ${ADAPTER_FILE} or the program of the last run in this folder.`,
       multiple: true,
     }),
   }
@@ -58,6 +57,7 @@ export default class Doctor extends BaseCommand {
     const { args, flags } = await this.parse(Doctor)
     const command = subjectIn(args.subject ?? [])
     const { save, nodes, basePort, ...values } = valuesOf(options, flags)
+    const size = { nodes, basePort }
     const choice = hostsFrom(values)
     if (save && (command === undefined || choice !== undefined)) {
       const { SAVE_EXAMPLE } = await import('../../doctor/draft-adapter.ts')
@@ -75,7 +75,7 @@ export default class Doctor extends BaseCommand {
       const hosts = await examineHosts(choice, interruption.signal)
       this.print(hostsReport(hosts, layout))
       const ok = [...hosts.values()].every(canRun)
-      exitAfter(!ok && 'not-done')
+      exitAfter({ hasFailed: !ok })
       return { ok, hosts: Object.fromEntries(hosts) }
     }
     const note = (text: string): void => this.logToStderr(text)
@@ -83,16 +83,13 @@ export default class Doctor extends BaseCommand {
     // Only the JSON lists every built-in implementation. A person asks about one by its name.
     if (command === undefined && this.jsonEnabled())
       checks.push(...(await examineImplementations(thisMachine())))
-    const subject = command ?? (canRun(checks) ? nearestFolder('.', hasAdapter) : undefined)
+    const { resolveSubject } = await import('../../subjects/default-subject.ts')
+    const resolved = canRun(checks) ? await resolveSubject(command, size, note) : undefined
+    const subject = resolved?.spec
     if (subject !== undefined) {
-      if (command === undefined) note(`Trying ${join(subject, ADAPTER_FILE)} in a small cluster.`)
-      checks.push(
-        ...(await examineImplementation(subject, interruption.signal, note, {
-          saves: save,
-          nodes,
-          basePort,
-        })),
-      )
+      const kept = readOptions(options, resolved?.cluster ?? {})
+      const trial = { ...size, ...kept, folder: resolved?.folder, saves: save }
+      checks.push(...(await examineImplementation(subject, interruption.signal, note, trial)))
     }
     const { PERMISSIONS, permissionsCheck } = await import('../../machine/doctor/permissions.ts')
     if (command !== undefined) {
@@ -108,7 +105,7 @@ export default class Doctor extends BaseCommand {
     if (subject === undefined && !endsInRemedy)
       this.print(`\n${layout.paint('dim', IMPLEMENTATION_HINT)}`)
     const ok = canRun(checks)
-    exitAfter(!ok && 'not-done')
+    exitAfter({ hasFailed: !ok })
     return { ok, findings: checks }
   }
 }

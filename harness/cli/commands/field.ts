@@ -53,7 +53,7 @@ export default class Field extends LibraryCommand {
     const { hasValues } = await import('../../../analysis/field/standings.ts')
     const { fieldSummary } = await import('../../../analysis/field/field-document.ts')
     await this.show(flags['full'] ? document : fieldSummary(result), files)
-    exitAfter(isInterrupted && 'stopped', !result.runs.some(hasValues) && 'not-done')
+    exitAfter({ isInterrupted, hasFailed: !result.runs.some(hasValues) })
     return result
   }
 }

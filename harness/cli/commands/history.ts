@@ -1,7 +1,6 @@
 /** `swimbench history`: a metric over commits, and where it changed. */
 
 import { Args, Flags, type Interfaces } from '@oclif/core'
-import { withFormerHistory } from '../../../analysis/history/former-history.ts'
 import type { History as HistoryResult } from '../../../analysis/history/history.ts'
 import type { HistoryOptions, SinceRequest } from '../../history/read-history.ts'
 import { refuse } from '../../machine/option.ts'
@@ -113,6 +112,6 @@ export default class History extends ReportCommand {
       await exportPage(flags.html, document)
       this.logToStderr(`Page: ${flags.html}`)
     }
-    return withFormerHistory(history)
+    return history
   }
 }

@@ -35,7 +35,7 @@ export default class Overhead extends LibraryCommand {
     const result = await this.measure(input, performOverhead)
     const { overheadDocument } = await import('../../../analysis/overhead/overhead-document.ts')
     await this.show(overheadDocument(result))
-    exitAfter(result.outcome === 'interrupted' && 'stopped')
+    exitAfter({ isInterrupted: result.outcome === 'interrupted' })
     return result
   }
 }

@@ -102,10 +102,6 @@ export default class Report extends ReportCommand {
       summary: 'Send stored spans and metrics to this OTLP collector. OTEL_* variables apply.',
       helpValue: '<url>',
     }),
-    // Draws the charts of a single run, as the former `visualize` command did.
-    charts: Flags.boolean({ hidden: true }),
-    // The JSON of `runs` has only runs and captures.
-    'runs-and-captures': Flags.boolean({ hidden: true }),
     out: outFlag,
   }
 
@@ -124,7 +120,7 @@ export default class Report extends ReportCommand {
     const isStored = (one: string) => findResult(one, folders).then(Boolean, () => false)
     if (await areRecordings(names, isStored)) return this.#drawRecordings(names, folders, flags)
     if (flags.by !== undefined) refuse('--by names the columns of a table', 'Omit --by.')
-    const needsCharts = flags.charts || flags.to !== undefined || names.length > 1
+    const needsCharts = flags.to !== undefined || names.length > 1
     if (needsCharts || (await isLog(name))) return this.#drawCharts(names, folders, flags)
     const folder = await findResult(name, folders)
     const kind = kindOf(folder)
@@ -149,8 +145,7 @@ export default class Report extends ReportCommand {
     if (page !== undefined) await exportPage(page, document)
     await this.show(document, page === undefined ? [] : [{ label: 'report', path: page }])
     if (open && page !== undefined) await this.openPage(page)
-    const { runs, captures } = recorded
-    return listEntries(flags['runs-and-captures'] ? { runs, captures } : recorded)
+    return listEntries(recorded)
   }
 
   /** Draws several runs or logs on one page. */

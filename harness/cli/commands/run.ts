@@ -1,7 +1,6 @@
 /** `swimbench run`: benchmarks a cluster and records the results. */
 
 import { Args } from '@oclif/core'
-import { checkoutAround } from '../../machine/files/read.ts'
 import { keepLastCommand } from '../../machine/last-command.ts'
 import { withConfigFile } from '../../run/options/config-file.ts'
 import { performRun, runOptions } from '../../run/perform-run.ts'
@@ -30,7 +29,7 @@ export default class Run extends LibraryCommand {
   static override args = {
     subject: Args.string({
       description:
-        "The subject to measure: a name that doctor lists (NAME or NAME@version), a folder such as . (a library's checkout, or a project with swimbench.adapter.ts), an adapter file such as ./mine.ts, or a command such as './mine --bind {address} --join {seeds}'. Several commands start a member each, and the last is repeated if it has placeholders. Default: swimbench.adapter.ts, or else the built-in agent.",
+        "The subject to measure: a name that doctor lists (NAME or NAME@version), a folder such as . (a library's checkout, or a project with swimbench.adapter.ts), an adapter file such as ./mine.ts, or a command such as './mine --bind {address} --join {seeds}'. Several commands start a member each, and the last is repeated if it has placeholders. Default: swimbench.adapter.ts, the program of the last run in this folder, or else the built-in agent.",
       multiple: true,
       ignoreStdin: true,
     }),
@@ -105,10 +104,10 @@ export default class Run extends LibraryCommand {
       (values, session) => perform(subject, values, session),
       valuesOf(failOnExit, flags).failOn,
     )
-    // A command whose cluster did not form has thrown by now. Only commits can be built with it.
-    if (subject !== undefined && !isBuiltInName(subject) && checkoutAround('.') !== undefined) {
+    // A command whose cluster did not form has thrown by now.
+    if (subject !== undefined && !isBuiltInName(subject)) {
       await keepLastCommand('.', subject, mergedInput)
-      const { keepMeasuredProgram } = await import('../../subjects/building/measured-program.ts')
+      const { keepMeasuredProgram } = await import('../../building/identity/measured-program.ts')
       await keepMeasuredProgram(process.cwd(), subject)
     }
     return result

@@ -31,7 +31,7 @@ import { foldersOf } from '../../store/out-folders.ts'
 import { terminalOptions } from './terminal-options.ts'
 
 export const TARGET_HELP =
-  "A subject to start (a name that doctor lists, NAME@version, a folder, an adapter file, or a command such as './mine --bind {address} --join {seeds}'), the address of a running process (:9000, 127.0.0.1:9000 or [::1]:9000), or a saved file (- for standard input). The default is swimbench.adapter.ts, or else the built-in agent, which is also started on a free address."
+  "A subject to start (a name that doctor lists, NAME@version, a folder, an adapter file, or a command such as './mine --bind {address} --join {seeds}'), the address of a running process (:9000, 127.0.0.1:9000 or [::1]:9000), or a saved file (- for standard input). The default is swimbench.adapter.ts, the program of the last run in this folder, or else the built-in agent, which is also started on a free address."
 
 export const targetArgs = {
   subject: Args.string({
@@ -79,9 +79,8 @@ export const captureOptions = {
   quiet: terminalOptions.quiet,
   out,
   // These apply to the cluster that is started unless a running process is named.
-  nodes: integer('Number of members to start, including the inspected one.', {
+  nodes: integer('Number of members to start, including the inspected one (default: 4).', {
     char: 'n',
-    default: 4,
     min: 1,
     max: 200,
   }),
@@ -164,13 +163,18 @@ async function startsLikeProgram(path: string): Promise<boolean> {
 export async function requestFrom(
   kind: ArgumentKind,
   argument: string | undefined,
-  { pid, join, quiet }: Partial<Pick<CaptureValues, 'pid' | 'join' | 'quiet'>>,
+  values: Partial<Pick<CaptureValues, 'pid' | 'join' | 'quiet'>>,
 ): Promise<TargetRequest> {
+  const { pid, join, quiet } = values
   if (kind !== 'subject' && (argument ?? pid ?? join) !== undefined)
     return { address: argument, pid }
-  const { subjectOrDefault } = await import('../../subjects/default-subject.ts')
-  const subject = subjectOrDefault(argument, (text) => quiet || process.stderr.write(`${text}\n`))
-  return subject === undefined ? { address: undefined, pid } : { subject, pid }
+  const { resolveSubject } = await import('../../subjects/default-subject.ts')
+  const note = (text: string): void => void (quiet || process.stderr.write(`${text}\n`))
+  const { spec, folder, cluster } = await resolveSubject(argument, values, note)
+  if (spec === undefined) return { address: undefined, pid }
+  const table = { nodes: directOptions.nodes, basePort: directOptions.basePort }
+  const placing = readOptions({ ...table, network: localNetwork }, cluster)
+  return { subject: spec, pid, ...(folder && { folder }), ...placing }
 }
 
 export function captureOptionsFrom(
@@ -222,7 +226,7 @@ export function targetOrClusterFrom(
   const updates = updatesFrom(values)
   return {
     request,
-    nodes,
+    nodes: nodes ?? request.nodes,
     probeIntervalMs: probeInterval,
     ...(updates && { updates }),
     ...(values.peers && { peers: values.peers }),

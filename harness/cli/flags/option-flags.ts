@@ -34,13 +34,12 @@ export function givenNames(table: OptionTable, flags: Input): string[] {
 }
 
 function flagOf(option: Option): Interfaces.FlagInput[string] {
-  const { summary, description, group, char, aliases, placeholder, choices, kind } = option
+  const { summary, description, group, char, placeholder, choices, kind } = option
   const help = {
     summary,
     ...(description && { description }),
     ...(group && { helpGroup: group }),
     ...(char && { char: char as Char }),
-    ...(aliases && { aliases: [...aliases] }),
   }
   if (kind === 'switch') return Flags.boolean({ ...help, allowNo: option.negatable === true })
   const defaultInHelp = typeof option.default === 'function' ? undefined : option.default
@@ -48,7 +47,7 @@ function flagOf(option: Option): Interfaces.FlagInput[string] {
     ...Flags.string({ ...help, defaultHelp: async () => defaultInHelp?.toString() }),
     ...(placeholder && { helpValue: placeholder }),
     ...(kind === 'repeatable' && { multiple: true, multipleNonGreedy: true }),
-    // For help and completion only: the option also accepts the former names of its choices.
+    // For help and completion only: the option validates the value, and suggests the nearest choice.
     ...(choices && {
       options: Object.defineProperty([...choices], 'includes', { value: () => true }),
     }),

@@ -81,7 +81,7 @@ export function profileOptionsFrom(
     isOffCpu: values.offCpu === true,
     isMemory: values.memory === true,
     hasControl: values.control,
-    ...(values.nodes === undefined &&
+    ...((values.nodes ?? request.nodes) === undefined &&
       !values.updates &&
       !values.peers && { nodesMax: GROWTH_LIMITS.nodesMax }),
     ...(values.duration === undefined && { durationMsMax: GROWTH_LIMITS.durationMsMax }),

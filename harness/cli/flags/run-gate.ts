@@ -6,6 +6,8 @@ import { choice, repeatable } from '../../machine/option.ts'
 /** The `--fail-on` flag of `run` and `simulate`. */
 export const failOnExit = {
   failOn: repeatable(
-    choice(RUN_GATES)('Exit 99 if a member exits by itself (exit), or for every ✗ (failure).'),
+    choice(RUN_GATES)(
+      'Exit 99 if a member exits by itself (exit). With failure, exit 99 for a ✗ and 1 for a !.',
+    ),
   ),
 }

@@ -13,6 +13,7 @@ import { formationError } from '../../cluster/formation.ts'
 import { statusOf } from '../../cluster/processes/agent-status.ts'
 import type { LaunchedProcess, ProcessObserver } from '../../cluster/processes/launched-process.ts'
 import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
+import { completeRecipe } from '../../cluster/recipe/choose-network.ts'
 import { settleRecipe } from '../../cluster/recipe/prove-recipe.ts'
 import { type ClusterSpec, startCluster } from '../../cluster/start-cluster.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -206,17 +207,19 @@ function peersStatus({ peers, running, addresses }: ProcessCluster): string[] {
 
 /** Returns the number of commands that failed. */
 export async function runClusterPrompt(
-  options: Omit<ClusterSpec, 'peers'> & { readonly peers?: number | undefined },
+  options: Omit<ClusterSpec, 'peers' | 'recipe'> & {
+    readonly peers?: number | undefined
+    readonly basePort: number | undefined
+  },
 ): Promise<number> {
   const { stdin: input, stdout: output } = process
   output.write(`Starting ${plural(options.nodes, 'agent')}.\n`)
   const { nodes, basePort, peers } = options
-  await settleRecipe({
-    ...options,
-    needs: { nodes, basePort, prefersHosts: true, hasOnePort: peers !== undefined },
-  })
+  const needs = { nodes, basePort, prefersHosts: true, hasOnePort: peers !== undefined }
+  await settleRecipe({ ...options, needs })
   await using started = await startCluster({
     ...options,
+    recipe: await completeRecipe({ ...needs, program: options.program }),
     peers: peersPlan(options.peers),
     startsWithSeed: options.program.isOurs,
   })

@@ -1,62 +1,39 @@
 /** Measures and wraps text as a terminal shows it: escape sequences take no columns, and wide characters take two. */
 import { stripVTControlCharacters } from 'node:util'
 import measure from 'fast-string-truncated-width'
+import { wrapAnsi } from 'fast-wrap-ansi'
 
 export function widthOf(text: string): number {
   return measure(stripVTControlCharacters(text)).width
 }
 
-const COLOUR = '\\u001b\\[\\d+m'
-/** Matches the spaces where a line may break. A number stays with its unit, even if either is coloured. */
-const BREAK = new RegExp(` (?!(?:ns|µs|ms|s|B|KiB|MiB|GiB|%)(?!(?:${COLOUR})*[\\p{L}\\d]))`, 'u')
-const CHARACTER = new RegExp(`${COLOUR}|.`, 'gu')
+/** Matches the space between a number and its unit, even if the unit is coloured. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: terminal escape sequences
+const BEFORE_UNIT = / (?=(?:ns|µs|ms|s|B|KiB|MiB|GiB|%)(?!(?:\u001b\[\d+m)*[\p{L}\d]))/gu
+const PATH_OR_URL = /(?<!\S)[("'`]?\/|:\/\//
+/** Stands for a space at which no line may break. */
+const FIXED_SPACE = '\ue000'
 
-/** Breaks `text` between words; the first line begins with `indent`, the others with `hanging`. */
-export function wrap(text: string, columns: number, indent = '', hanging = indent): string[] {
-  return fillLines(
-    text.split(BREAK).map((word) => [word]),
-    columns,
-    indent,
-    hanging,
-  )
-}
-
-/** Like `wrap`, but a name that is longer than its line breaks too, after punctuation if it can. An absolute path or a URL stays whole. */
-export function wrapNames(text: string, columns: number, indent = '', hanging = indent): string[] {
-  const words = text.split(BREAK).map((word, index) => {
-    const room = columns - widthOf(index === 0 ? indent : hanging)
-    if (widthOf(word) <= room || /^[("'`]?\/|:\/\//.test(stripVTControlCharacters(word)))
-      return [word]
-    return word
-      .split(/(?<=[/._-])/)
-      .flatMap((piece) => (widthOf(piece) > room ? (piece.match(CHARACTER) ?? []) : piece))
-  })
-  return fillLines(words, columns, indent, hanging)
-}
-
-/** Each word is a list of pieces, between which a line may break. */
-function fillLines(
-  words: readonly (readonly string[])[],
+/**
+ * Breaks `text` between words; the first line begins with `indent`, the others with `hanging`. With `hard`, a word that
+ * is longer than its line breaks too.
+ */
+export function wrap(
+  text: string,
   columns: number,
-  indent: string,
-  hanging: string,
+  indent = '',
+  hanging = indent,
+  hard = false,
 ): string[] {
-  const lines: string[] = []
-  let line = indent
-  let isEmpty = true
-  for (const pieces of words) {
-    for (const [index, piece] of pieces.entries()) {
-      const addition = isEmpty || index > 0 ? piece : ` ${piece}`
-      if (!isEmpty && widthOf(line) + widthOf(addition) > columns) {
-        lines.push(line)
-        line = hanging + piece
-      } else {
-        line += addition
-      }
-      isEmpty = false
-    }
-  }
-  return [...lines, line]
+  const room = Math.max(1, columns - Math.max(widthOf(indent), widthOf(hanging)))
+  return wrapAnsi(text.replace(BEFORE_UNIT, FIXED_SPACE), room, { hard })
+    .split('\n')
+    .map((line, at) => (at === 0 ? indent : hanging) + line.replaceAll(FIXED_SPACE, ' '))
+}
+
+/** Like `wrap`, but a name that is longer than its line breaks too, unless the text has an absolute path or a URL, which must stay whole. */
+export function wrapNames(text: string, columns: number, indent = '', hanging = indent): string[] {
+  return wrap(text, columns, indent, hanging, !PATH_OR_URL.test(stripVTControlCharacters(text)))
 }
 
 /**

@@ -3,13 +3,13 @@
  * hosts. The archive is identified by a digest of its content, so hosts can cache it.
  */
 import { createHash } from 'node:crypto'
-import { existsSync, globSync, readFileSync, realpathSync } from 'node:fs'
+import { existsSync, globSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { findPackageJSON } from 'node:module'
 import { basename, dirname, extname, join, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { runCommand } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
-import { REBUILT } from '../../machine/own-build/sources.ts'
+import { REBUILT, SMALL_LIBRARIES } from '../../machine/own-build/sources.ts'
 
 /** Files that are not needed at run time. */
 const EXCLUDED = ['*.map', '*.d.ts', '*.d.mts', '*.d.cts', 'dist/test']
@@ -46,10 +46,10 @@ export function ownProgram(): PackedProgram & { readonly runner: string } {
   return { ...program, runner: relative(root, runner) }
 }
 
-/** The build bundles the agent's OpenTelemetry packages; uncompiled source needs the originals. */
+/** The build bundles these packages; uncompiled source needs the originals. */
 function bundledPackages(root: string): string[] {
   const names = Object.keys(readManifest(root).devDependencies ?? {})
-  return names.filter((name) => name.startsWith('@opentelemetry/'))
+  return names.filter((name) => name.startsWith('@opentelemetry/') || SMALL_LIBRARIES.test(name))
 }
 
 function readManifest(folder: string): Manifest {
@@ -69,7 +69,7 @@ export function programIn(
   const sources = globSync(`{${files.join()}}{,/**/*.{js,mjs,ts,go}}`, { cwd: root })
   const otherBuilds = code.includes('dist') ? [REBUILT] : []
   const isPacked = (file: string): boolean =>
-    extname(file) !== '' && !otherBuilds.some((folder) => file.startsWith(folder))
+    statSync(join(root, file)).isFile() && !otherBuilds.some((folder) => file.startsWith(folder))
   for (const file of sources.filter(isPacked).sort()) {
     hash.update(file).update(readFileSync(join(root, file)))
   }

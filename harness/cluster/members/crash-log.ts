@@ -7,14 +7,13 @@ import type { SurvivedCrash } from './crash-watch.ts'
 const SIGNATURES_MAX = 50
 
 export type LoggedErrors = {
-  /** Removes these lines from the errors, and returns the signatures that they had there. */
-  forget(lines: readonly string[]): string[]
+  /** Removes these lines from the errors. */
+  forget(lines: readonly string[]): void
 }
 
-type Entry = Omit<MemberCrash, 'atS' | 'isOnStop' | 'formerSignatures'> & {
+type Entry = Omit<MemberCrash, 'atS' | 'isOnStop'> & {
   readonly atNs: number
   readonly isOnStop: boolean
-  readonly former: readonly string[]
 }
 
 export class CrashLog {
@@ -28,8 +27,8 @@ export class CrashLog {
   take(members: readonly string[], crash: SurvivedCrash): void {
     const { report, lines, atNs, count, logLines, isOnStop } = crash
     const signature = crashSignature(report)
-    const former = this.#errors.forget([...logLines.values()])
-    const entry = { signature, members: [...members], atNs, count, report, lines, isOnStop, former }
+    this.#errors.forget([...logLines.values()])
+    const entry = { signature, members: [...members], atNs, count, report, lines, isOnStop }
     const known = this.#found.get(signature)
     if (known === undefined) {
       if (this.#found.size < SIGNATURES_MAX) this.#found.set(signature, entry)
@@ -40,18 +39,16 @@ export class CrashLog {
       ...(known.atNs <= atNs ? known : entry),
       count: known.count + count,
       isOnStop: known.isOnStop && isOnStop,
-      former: [...new Set([...known.former, ...former])],
     })
   }
 
   recorded(secondsAt: (atNs: number) => number): Pick<RunRecord, 'crashes'> {
     const crashes = [...this.#found.values()]
       .sort((a, b) => a.atNs - b.atNs)
-      .map(({ atNs, isOnStop, former, ...one }) => ({
+      .map(({ atNs, isOnStop, ...one }) => ({
         ...one,
         atS: secondsAt(atNs),
         ...(isOnStop && { isOnStop }),
-        ...(former.length > 0 && { formerSignatures: [...former] }),
       }))
     return crashes.length > 0 ? { crashes } : {}
   }

@@ -1,9 +1,5 @@
 /** Follows one process's output for crash reports. It sees every line, also in a flood, and keeps a bounded number. */
-import {
-  asReadBy07,
-  formerSignaturesAfter,
-} from '../../../analysis/judgement/signatures/former-signatures.ts'
-import { crashSignature, exitSignature } from '../../../analysis/judgement/signatures/signature.ts'
+import { crashSignature } from '../../../analysis/judgement/signatures/signature.ts'
 import { lastLinesIn } from '../../../analysis/readers/crash-report.ts'
 import {
   type Describing,
@@ -41,7 +37,7 @@ export type SurvivedCrash = {
   readonly logLines: Map<string, string>
 }
 
-export type LastWords = Pick<MemberExit, 'lastLines' | 'report' | 'formerSignatures'>
+export type LastWords = Pick<MemberExit, 'lastLines' | 'report'>
 
 export class CrashWatch {
   readonly #describing: Describing
@@ -113,18 +109,12 @@ export class CrashWatch {
   lastWords(status: ExitStatus, tail: string): LastWords {
     const ending = this.#ending
     const lastOutput = this.#afterSurvival === undefined ? tail : maskReport(this.#afterSurvival)
-    const words = ending
+    return ending
       ? {
           lastLines: quoteFrom(ending, this.#describing),
           report: reportFrom(ending, this.#describing),
         }
       : { lastLines: lastLinesIn(lastOutput, status) }
-    const former = new Set(formerSignaturesAfter(tail, status))
-    // The tail may have lost the start of a long report, and the quote lacks its end.
-    for (const output of [tail, words.lastLines.join('\n')].flatMap((one) => asReadBy07(one) ?? []))
-      former.add(exitSignature({ ...status, lastLines: lastLinesIn(output, status) }))
-    former.delete(exitSignature({ ...status, ...words }))
-    return { ...words, ...(former.size > 0 && { formerSignatures: [...former] }) }
   }
 
   #newSequence(): ReportSequence {

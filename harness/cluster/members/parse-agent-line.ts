@@ -140,14 +140,6 @@ const agentEvent: z.ZodType<AgentEvent> = z.discriminatedUnion('event', [
 /** One direct ack, from a member that knows nothing about its other probes. It counts only if `ready` has `"acks": true`. */
 const ack = z.object({ event: z.literal('ack'), ...common, peer: agent, rttNs: count })
 
-/** The optional fields for which every release has refused an invalid value. Never add one. */
-const STRICT_FIELDS = new Map<unknown, readonly string[]>([
-  ['ready', ['contract', 'pid', 'implementation', 'transport', 'settings']],
-  ['joined', ['seed']],
-  ['member', ['incarnation', 'by']],
-  ['probes', ['arrivals']],
-])
-
 export type ParsedLine =
   | { readonly ok: true; readonly event: AgentEvent }
   | { readonly ok: false; readonly problem: string }
@@ -166,7 +158,7 @@ export function parseAgentLine(
   const value = parseJson(line)
   if (value === undefined) return { ok: false, problem: `not JSON: ${excerpt(line)}` }
   if (isObject(value) && value['event'] === 'ready') announcements.takeReady(value)
-  if (isObject(value) && value['event'] === 'violation' && announcements.isOurViolation(value))
+  if (isObject(value) && value['event'] === 'violation')
     Object.assign(value, { event: 'error', code: VIOLATION_CODE, fatal: false })
   const completed = isObject(value) ? withDefaults(value, defaults) : value
   if (isObject(value) && value['event'] === 'ack' && announcements.hasAcks) {
@@ -226,17 +218,14 @@ function withDefaults(line: { agent?: unknown; timeNs?: unknown }, defaults: Lin
 }
 
 /**
- * An optional field whose value we cannot use is left out, so that the event still counts. It may be a field of the
- * member's own that had the name first, an unknown reason, or an unset identity that is serialized as null or "".
+ * An optional field whose value we cannot use is left out, so that the event still counts. It may be an
+ * unknown reason, or an unset identity that is serialized as null or "".
  */
 function parseEvent(line: unknown): z.ZodSafeParseResult<AgentEvent> {
   const parsed = agentEvent.safeParse(line)
   if (parsed.success || !isObject(line) || !('event' in line)) return parsed
-  const strict = STRICT_FIELDS.get(line['event']) ?? []
   const unusable = parsed.error.issues.map(({ path: [field] }) => field)
-  const rest = Object.entries(line).filter(
-    ([field]) => strict.includes(field) || !unusable.includes(field),
-  )
+  const rest = Object.entries(line).filter(([field]) => !unusable.includes(field))
   const retried = agentEvent.safeParse(Object.fromEntries(rest))
   return retried.success ? retried : parsed
 }

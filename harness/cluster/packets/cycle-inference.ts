@@ -1,5 +1,6 @@
 /** Infers probe cycles while a cluster runs. It analyzes the recent messages repeatedly, and reports each cycle once. */
 
+import { withBatchesDivided } from '../../../analysis/metrics/inference/batches.ts'
 import { TOO_FEW_MESSAGES } from '../../../analysis/metrics/inference/cycles-by-time.ts'
 import { assumptionsOf, type Transfer } from '../../../analysis/metrics/inference/infer-cycles.ts'
 import {
@@ -14,6 +15,7 @@ import {
 } from '../../../analysis/metrics/inference/inferred-cycle.ts'
 import { withKnownProbes } from '../../../analysis/metrics/inference/known-probes.ts'
 import { isNamedProbe } from '../../../analysis/metrics/inference/message-names.ts'
+import { outcomesOf } from '../../../analysis/metrics/inference/outcomes.ts'
 import { firstByteOf } from '../../../analysis/metrics/inference/pair-messages.ts'
 import { doubtAbout, type ProbeDoubt } from '../../../analysis/metrics/inference/probe-doubts.ts'
 import { rareRequests } from '../../../analysis/metrics/inference/rare-requests.ts'
@@ -22,14 +24,11 @@ import {
   isLongPollBackwards,
   type ResponseTimes,
   responseTimes,
+  withoutThirdSteps,
 } from '../../../analysis/metrics/inference/request-kinds.ts'
-import {
-  timesKind,
-  timesNamedProbes,
-  withTimedKind,
-} from '../../../analysis/metrics/inference/timed-kind.ts'
+import { timesKind, withTimedKind } from '../../../analysis/metrics/inference/timed-kind.ts'
 import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'
-import type { RttAssumption, TimedChoice } from '../../../analysis/records/round-trip.ts'
+import type { Outcomes, RttAssumption, TimedKind } from '../../../analysis/records/round-trip.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ObservedCycle } from '../telemetry/cycle-spans.ts'
 import { TransferLog } from './transfer-log.ts'
@@ -76,6 +75,8 @@ export class CycleInference {
   assumptions: ReadonlySet<RttAssumption> = new Set()
   responseTimes: ResponseTimes = {}
   doubt: ProbeDoubt | undefined
+  /** Also without an RTT. Undefined if the members send no requests, or if a decoder pairs them. */
+  outcomes: Outcomes | undefined
   readonly #log = new TransferLog()
   /** By prober: how many cycles were reported, and when the last one began. */
   readonly #reported = new Map<string, { readonly count: number; readonly sentNs: number }>()
@@ -92,9 +93,9 @@ export class CycleInference {
   #decodedAcksNs: RecentMap<number, number> | undefined
 
   readonly #everyNs: number
-  readonly #choice: TimedChoice | undefined
+  readonly #choice: TimedKind | undefined
 
-  constructor(isUnwatched = false, choice?: TimedChoice) {
+  constructor(isUnwatched = false, choice?: TimedKind) {
     this.#choice = choice
     this.#everyNs = isUnwatched ? UNWATCHED_EVERY_NS : EVERY_NS
   }
@@ -142,10 +143,15 @@ export class CycleInference {
     const isMeasured = ({ sentNs }: Transfer): boolean => sentNs >= this.#firstNs && sentNs < nowNs
     if (this.#decodedAcksNs !== undefined) {
       this.responseTimes = responseTimesIn(this.#inferBesideDecoded(nowNs, memberAt), isMeasured)
+      this.outcomes = undefined
       return []
     }
     const [analysis, beside] = this.#inferBothTransports(nowNs, memberAt)
     const { inference, transfers, hasUnknownSenders, transport } = analysis
+    if ('cycles' in inference || !this.outcomes?.replies.length) {
+      const measured = { fromNs: this.#firstNs, toNs: nowNs, readNs: this.#readUntilNs }
+      this.outcomes = outcomesOf(inference, transfers, measured)
+    }
     if ('withheld' in inference) {
       this.withheld = inference.withheld
       return []
@@ -161,7 +167,7 @@ export class CycleInference {
     }
     const timed = timedKind(inference).filter(({ request }) => isMeasured(request))
     this.#answeredNs = timed.map(({ request }) => request.sentNs)
-    this.doubt = doubtAbout(timed, transfers, unpairedIn(transfers, inference).filter(isMeasured))
+    this.doubt = doubtAbout(timed, transfers)
     this.responseTimes = responseTimesIn([analysis, beside], isMeasured)
     this.assumptions = new Set(assumptionsOf(inference, this.responseTimes.unpairedShare))
     const fromNs = Math.max(this.#firstNs, this.#covered.untilNs, sinceNs)
@@ -202,17 +208,10 @@ export class CycleInference {
     const tcp = this.#infer('tcp', nowNs, memberAt)
     const pingsOverTcp = hasPings(tcp.transfers) && !hasPings(udp.transfers)
     const choice = this.#choice
-    const isChosen =
-      choice &&
-      'transport' in choice &&
-      choice.transport === 'tcp' &&
-      timesKind(tcp.inference, choice)
+    const isChosen = choice?.transport === 'tcp' && timesKind(tcp.inference, choice)
     const isOverTcp =
       isChosen || pingsOverTcp || ('withheld' in udp.inference && this.#log.transport === 'tcp')
-    const [first, second] = isOverTcp ? [tcp, udp] : [udp, withConversations(tcp)]
-    // A short run can find pairs where a longer one found none. Only a commit that adds named probes brings an RTT.
-    const isUntimed = choice && 'withheld' in choice && !timesNamedProbes(first.inference)
-    return [isUntimed ? { ...first, inference: choice } : first, second]
+    return isOverTcp ? [tcp, udp] : [udp, withConversations(tcp)]
   }
 
   #inferBesideDecoded(nowNs: number, memberAt: MemberAt): [Analysis, Analysis] {
@@ -224,22 +223,26 @@ export class CycleInference {
   }
 
   #infer(transport: Analysis['transport'], nowNs: number, memberAt: MemberAt): Analysis {
-    const analysis = this.#inferKinds(transport, nowNs, memberAt)
+    const logged = transport === 'udp' ? this.#log.datagrams : this.#log.writes
+    const messages = { transport, ...betweenMembers(logged, memberAt) }
+    let analysis = this.#inferKinds(messages, nowNs)
+    const divided = transport === 'tcp' ? withBatchesDivided(messages.transfers) : undefined
+    const inParts = divided && this.#inferKinds({ ...messages, transfers: divided }, nowNs)
+    if (inParts && echoedCount(inParts) >= Math.max(1, echoedCount(analysis) / 2))
+      analysis = inParts
     const choice = this.#choice
     const warm = analysis.transfers.filter(({ sentNs }) => sentNs >= this.#firstNs)
     let { inference } = analysis
-    if (choice && 'transport' in choice && choice.transport === transport)
-      inference = withTimedKind(inference, warm, choice)
+    if (choice?.transport === transport) inference = withTimedKind(inference, warm, choice)
     const rare = 'withheld' in inference ? rareRequests(warm) : []
     return { ...analysis, inference: rare.length > 0 ? answeredOnly(rare) : inference }
   }
 
-  #inferKinds(transport: Analysis['transport'], nowNs: number, memberAt: MemberAt): Analysis {
-    const logged = transport === 'udp' ? this.#log.datagrams : this.#log.writes
-    const { transfers, hasUnknownSenders } = betweenMembers(logged, memberAt)
+  #inferKinds(messages: Omit<Analysis, 'inference'>, nowNs: number): Analysis {
+    const { transfers, hasUnknownSenders } = messages
     const vantage = { hasUnknownSenders, reportedNs: new Set(this.#answeredNs) }
     const inference = inferBetweenMembers(transfers, vantage)
-    const whole = { transport, transfers, inference, hasUnknownSenders }
+    const whole = { ...messages, inference }
     const warm = transfers.filter(({ sentNs }) => sentNs >= this.#firstNs)
     // A capture without a control asks for its first report at its end. The few packets after that show none of its cycles.
     if (hasTimer(inference) || nowNs <= this.#firstNs || warm.length === transfers.length)
@@ -283,13 +286,19 @@ function responseTimesIn(
     })),
   )
   const messages = analyses.flatMap(({ transfers }) => transfers)
-  const unpaired = analyses.flatMap(({ transfers, inference }) => unpairedIn(transfers, inference))
+  const unpaired = analyses.flatMap(({ transfers, inference }) =>
+    withoutThirdSteps(unpairedIn(transfers, inference), kindsOf(inference)[0] ?? []),
+  )
   const backwards = kinds.slice(1).filter(({ pairs }) => isLongPollBackwards(pairs))
   const polls = backwards.flatMap(({ pairs }) => pairs.flatMap(Object.values))
   return responseTimes(
     kinds.filter((kind) => !backwards.includes(kind)),
     [...unpaired, ...polls].filter(isMeasured).length / messages.filter(isMeasured).length,
   )
+}
+
+function echoedCount({ inference }: Analysis): number {
+  return 'withheld' in inference || inference.areRepliesAssumed ? 0 : timedKind(inference).length
 }
 
 function hasTimer(inference: Inference): boolean {

@@ -12,9 +12,10 @@ import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
 import {
   isBetterSource,
+  type Outcomes,
   type RttAssumption,
   type RttSource,
-  type TimedChoice,
+  type TimedKind,
 } from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
@@ -40,7 +41,7 @@ export type LiveObserverOptions = {
   /** Whether to infer cycles when there is no other source. Default: true. */
   readonly infers?: boolean
   /** Without it, the inference chooses the kind of request to time. */
-  readonly timedChoice?: TimedChoice | undefined
+  readonly timedChoice?: TimedKind | undefined
   /** Nothing shows the cycles while the cluster runs, so they may wait for the `catchUp` that follows the measurement. */
   readonly isUnwatched?: boolean
   /** The members run on other machines. */
@@ -83,6 +84,7 @@ export class LiveObserver {
   #isCatchingUp = false
   #isReporting = true
   #responseTimes: ResponseTimes | undefined
+  #outcomes: Outcomes | undefined
   #listener: (event: ReceivedEvent) => void = () => {}
   #memberAt: MemberAt = () => undefined
 
@@ -159,6 +161,15 @@ export class LiveObserver {
       : {}
   }
 
+  /** As of the same moment. A decoder and the members' events count the probes themselves, whereas a log has only the answered ones. */
+  get outcomes(): Outcomes | undefined {
+    if (this.#source === 'decoder' || this.#source === 'events') return undefined
+    const isSound = this.#outcomes?.unread === 0 && this.#inference?.doubt === undefined
+    return this.#source !== 'log' || (isSound && this.#outcomes?.replies.length)
+      ? this.#outcomes
+      : undefined
+  }
+
   /** Why there is no source, if inference was tried. */
   get withheld(): string | undefined {
     return this.source === undefined ? this.#inference?.withheld : undefined
@@ -214,7 +225,10 @@ export class LiveObserver {
     // The first report is asked for when the warm-up ends.
     if (!this.#hasCaughtUp) this.#inference?.restartCoverage(atNs)
     if (this.#hasCaughtUp || !this.#options.isUnwatched) this.#infer(atNs)
-    if (this.#hasCaughtUp) this.#responseTimes = this.#inference?.responseTimes
+    if (this.#hasCaughtUp) {
+      this.#responseTimes = this.#inference?.responseTimes
+      this.#outcomes = this.#inference?.outcomes
+    }
     this.#hasCaughtUp = true
   }
 

@@ -46,8 +46,8 @@ export class ProbeLog {
   /** The pings and acks of recent cycles, if `packets.pairs` asked for them or the members report their answers. */
   readonly exchanges = new ExchangeLog()
   readonly #cycles: ProbeCycle[] = []
-  /** A member that reports its counters would report its cycles too. */
-  #hasCounters = false
+  /** The latest of each member. One that reports its counters would report its cycles too. */
+  readonly counters = new Map<string, Extract<AgentEvent, { event: 'stats' }>>()
   /** Call it after a window has ended, while the members still run. */
   readonly flush: () => Promise<unknown>
   /** What the cycles assume so far. Empty unless they are inferred. */
@@ -73,7 +73,7 @@ export class ProbeLog {
       readonly replacesEarlier?: true
     },
   ): void {
-    if (event.event === 'stats') this.#hasCounters = true
+    if (event.event === 'stats') this.counters.set(event.agent, event)
     if (event.event === 'answers') this.#takeAnswers(event)
     if (event.event !== 'probes') return
     if (event.replacesEarlier) this.#cycles.length = 0
@@ -128,7 +128,7 @@ export class ProbeLog {
   count({ fromNs, toNs }: TimeWindow, member: string | undefined): ProbeCycles {
     const { source, reason } = this.#origin()
     if (source === null) return noCycles(reason ?? 'the members report none')
-    if (source === 'events' && this.#cycles.length === 0 && !this.#hasCounters)
+    if (source === 'events' && this.#cycles.length === 0 && this.counters.size === 0)
       return noCycles('the members reported none, and their packets were not captured')
     const { length: count } = this.between(fromNs, toNs, member)
     if (count === 0 && source === 'inferred')

@@ -6,11 +6,21 @@
 import { PAIRS_MIN } from '../../../analysis/metrics/inference/inferred-cycle.ts'
 import { firstByteOf, type Transfer } from '../../../analysis/metrics/inference/pair-messages.ts'
 import { joinExcerpts } from '../../../analysis/readers/packets/message-part.ts'
+import { runsOf } from '../../../analysis/statistics/runs-of.ts'
+import type { LoggedTransfer } from './unknown-senders.ts'
 
-/** Writes within this time of each other are a burst. */
+type Turn = readonly LoggedTransfer[]
+
+/** Writes within this time of each other are a burst, and so are those of a server's brief turn. */
 export const BURST_GAP_NS = 20e6
 /** A header that has the length of the next write waits this long for it. */
 const HEADER = { bytesMax: 32, gapNsMax: 1e9 }
+/** A longer turn is a stream of messages. */
+const TURN_NS_MAX = 1e9
+/** A message at a random moment is nearer to the last request than to the next in half of the turns. */
+const COMPACT_SHARE_MIN = 0.8
+/** A length or a delimiter has at most four bytes, and TLS adds up to 29. */
+const FRAGMENT_BYTES_MAX = { plain: 4, tls: 33 }
 /** A look is that of a whole message if this share of the writes that have it begin, or end, their burst. */
 const ALONE_SHARE_MIN = 0.1
 /** Each record of TLS begins with these bytes. */
@@ -28,19 +38,26 @@ export function joined<Message extends Transfer>(first: Message, next: Transfer)
     arrivesNs: first.arrivesNs === null ? null : next.arrivesNs,
     bytes: first.bytes + next.bytes,
     content: joinExcerpts(first.content, next.content),
+    ...(next.status && { status: next.status }),
     ...(delayedAckNs > 0 && { delayedAckNs }),
   }
 }
 
 /** By the first write of each message, in the order of `writes`. */
-export function messagesOf<Write extends Transfer>(writes: readonly Write[]): Map<Write, Write> {
+export function messagesOf<Write extends LoggedTransfer>(
+  writes: readonly Write[],
+): Map<Write, Write> {
   const unread = writes.filter(({ method }) => method === undefined)
   const previousOf = previousInBurst(unread)
   const followed = new Set(previousOf.values())
   const canBegin = isUsualFor(unread, (one) => !previousOf.has(one))
   const canEnd = isUsualFor(unread, (one) => !followed.has(one))
   const isContinuation = (previous: Write, write: Write): boolean =>
+    // HTTP/2 writes the headers, the body and the trailers of a message at will.
+    write.frames !== undefined ||
     announces(previous, write) ||
+    (isFragment(previous) && !canEnd(previous)) ||
+    (isFragment(write) && !canBegin(write)) ||
     !(canEnd(previous) || canBegin(write) || beginAlike(previous, write))
   const messages = new Map<Write, Write>()
   const firstOf = new Map<Write, Write>()
@@ -55,18 +72,50 @@ export function messagesOf<Write extends Transfer>(writes: readonly Write[]): Ma
 }
 
 /** For each write, the one just before it on its connection, if that is of the same sender and in the same burst. */
-function previousInBurst<Write extends Transfer>(writes: readonly Write[]): Map<Write, Write> {
+function previousInBurst<Write extends LoggedTransfer>(
+  writes: readonly Write[],
+): Map<Write, Write> {
+  // A turn is what one end writes until the other does.
+  const connections = [...Map.groupBy(writes, ({ connection }) => connection).values()].map(
+    (inOrder) => runsOf(inOrder, (earlier, later) => earlier.from === later.from),
+  )
+  const replies = repliesAmong(connections)
   const previousOf = new Map<Write, Write>()
-  const latest = new Map<string | undefined, Write>()
-  for (const write of writes) {
-    const previous = latest.get(write.connection)
-    latest.set(write.connection, write)
-    if (previous === undefined || previous.from !== write.from) continue
-    const gapNs = firstByteOf(write) - (previous.arrivesNs ?? previous.sentNs)
-    if (gapNs <= BURST_GAP_NS || (gapNs <= HEADER.gapNsMax && announces(previous, write)))
-      previousOf.set(write, previous)
-  }
+  for (const turn of connections.flat())
+    for (const [at, write] of turn.slice(1).entries()) {
+      const previous = turn[at] as Write
+      const gapNs = firstByteOf(write) - (previous.arrivesNs ?? previous.sentNs)
+      const isAnnounced = gapNs <= HEADER.gapNsMax && announces(previous, write)
+      if (replies.has(turn) || gapNs <= BURST_GAP_NS || isAnnounced) previousOf.set(write, previous)
+    }
   return previousOf
+}
+
+/**
+ * The turns in which a server answers a single request with several writes. Unless it speaks HTTP/2, it may also send messages of
+ * its own. Those are spread over the time until the next request, whereas the parts of a reply keep together.
+ */
+function repliesAmong(connections: readonly Turn[][]): Set<Turn> {
+  const answers = connections.flatMap((turns) =>
+    turns.flatMap((turn, at) => {
+      const [request, next] = [turns[at - 1], turns[at + 1]?.[0]]
+      const isAnswer = turn[0]?.isFromServer && request && spanNs(request) <= BURST_GAP_NS
+      if (!isAnswer || turn.length < 2 || spanNs(turn) > TURN_NS_MAX) return []
+      const silenceNs = (next?.sentNs ?? Number.POSITIVE_INFINITY) - (turn.at(-1)?.sentNs ?? 0)
+      return { turn, isCompact: spanNs(turn) <= silenceNs }
+    }),
+  )
+  const areCompact =
+    answers.filter((one) => one.isCompact).length >= COMPACT_SHARE_MIN * answers.length
+  return new Set(answers.map(({ turn }) => turn).filter(([first]) => areCompact || first?.frames))
+}
+
+function spanNs(turn: Turn): number {
+  return (turn.at(-1)?.sentNs ?? 0) - (turn[0]?.sentNs ?? 0)
+}
+
+function isFragment({ bytes, content = '' }: Transfer): boolean {
+  return bytes <= FRAGMENT_BYTES_MAX[content.startsWith(TLS_DATA) ? 'tls' : 'plain']
 }
 
 /** Returns a test of whether the writes that look like a given one often have a property. */
@@ -100,9 +149,11 @@ function beginAlike({ content = '', bytes }: Transfer, next: Transfer): boolean 
 /** Whether a short write has the size of the next, or of both: as a binary number of either byte order, or as text. */
 function announces({ content = '', bytes }: Transfer, next: Transfer): boolean {
   if (bytes > HEADER.bytesMax || next.content?.slice(0, 2) === content.slice(0, 2)) return false
-  return [next.bytes, bytes + next.bytes].some((size) => {
+  // A text's length may leave out the delimiter after it.
+  return [next.bytes, next.bytes - 1, bytes + next.bytes].some((size) => {
+    if (content === String.fromCharCode(size)) return true
     const [high, low] = [String.fromCharCode(size >> 8), String.fromCharCode(size & 0xff)]
-    const asText = new RegExp(`(?<![1-9])${size}\\s*$`)
+    const asText = new RegExp(`(?<![1-9])${size}[:\\s]*$`)
     return content.includes(high + low) || content.includes(low + high) || asText.test(content)
   })
 }

@@ -6,6 +6,7 @@ import type { Transfer } from '../../../analysis/metrics/inference/infer-cycles.
 import { firstByteOf } from '../../../analysis/metrics/inference/pair-messages.ts'
 import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { uint8, uint32 } from '../../../analysis/readers/packets/bytes.ts'
+import { EncryptedHttp2 } from '../../../analysis/readers/packets/encrypted-http2.ts'
 import { type Framing, framingOf } from '../../../analysis/readers/packets/framing.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
 import { excerptOf, type MessagePart } from '../../../analysis/readers/packets/message-part.ts'
@@ -14,6 +15,7 @@ import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'
 import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import { Connection, type Exchange, setUpExchanges } from './connection-set-up.ts'
+import { withoutControlFrames } from './control-frames.ts'
 import { BURST_GAP_NS, joined, messagesOf } from './split-messages.ts'
 import { TcpFlow } from './tcp-flow.ts'
 import { type LoggedTransfer, portsNamedIn } from './unknown-senders.ts'
@@ -52,6 +54,7 @@ export class TransferLog {
   readonly #directions = new RecentMap<string, Direction>(FLOWS_MAX)
   /** By connection. */
   readonly #framings = new RecentMap<string, Framing>(FLOWS_MAX)
+  readonly #encrypted = new RecentMap<string, EncryptedHttp2>(FLOWS_MAX)
   readonly #quicConnections = new RecentMap<string, true>(FLOWS_MAX)
   /** The connections whose opening was seen, under the key of each direction. */
   readonly #connections = new RecentMap<string, Connection>(FLOWS_MAX)
@@ -73,7 +76,7 @@ export class TransferLog {
 
   /** Without those that set up a connection. */
   get writes(): readonly LoggedTransfer[] {
-    const messages = messagesOf(this.#transfers.tcp)
+    const messages = messagesOf(withoutControlFrames(this.#transfers.tcp))
     const exchanges = [...messages.keys()].map((first) => this.#exchanges.get(first))
     const setUps = setUpExchanges(
       new Set(exchanges.filter((one) => one !== undefined)),
@@ -125,6 +128,7 @@ export class TransferLog {
     const { from, to } = packet
     const connection = new Connection(from)
     this.#framings.delete(connectionOf(packet))
+    this.#encrypted.delete(connectionOf(packet))
     for (const key of [`${from} ${to}`, `${to} ${from}`]) {
       this.#connections.set(key, connection)
       this.#directions.delete(key)
@@ -172,6 +176,9 @@ export class TransferLog {
     if (hold) Object.assign(segment, { beganNs: hold.sinceNs, delayedAckNs: hold.delayedAckNs })
     segment.connection = connectionOf(packet)
     segment.isFromServer = this.#connections.get(key)?.isServer(packet.from)
+    if (EncryptedHttp2.isOfferedIn(packet))
+      this.#encrypted.set(segment.connection, new EncryptedHttp2())
+    segment.frames = this.#encrypted.get(segment.connection)?.guess(packet)
     const parts = this.#framingOf(packet)?.read(packet, sentNs)
     if (parts === undefined) this.#addWrite(packet, segment, direction)
     for (const part of parts ?? []) this.#addPart(packet, segment, direction, part)
@@ -184,9 +191,16 @@ export class TransferLog {
   }
 
   #addPart(packet: Packet, segment: Transfer, direction: Direction, part: MessagePart): void {
-    const { call, method, length: bytes, content } = part
+    const { call, method, status, length: bytes, content } = part
     direction.calls ??= new RecentMap(CALLS_MAX)
-    const own = { ...segment, bytes, content, method, call: `${segment.connection} ${call}` }
+    const own = {
+      ...segment,
+      bytes,
+      content,
+      method,
+      status,
+      call: `${segment.connection} ${call}`,
+    }
     const message =
       method === undefined ? direction.calls.get(call) : direction.calls.set(call, own)
     if (message === undefined) return
@@ -203,7 +217,8 @@ export class TransferLog {
     const reverse = this.#directions.get(`${to} ${from}`)
     if (reverse !== undefined) reverse.unfinished = undefined
     const { open, unfinished } = direction
-    const isInBurst = unfinished && firstByteOf(segment) - unfinished.sentNs <= BURST_GAP_NS
+    const isInBurst =
+      unfinished && !segment.frames && firstByteOf(segment) - unfinished.sentNs <= BURST_GAP_NS
     const write = open ?? (isInBurst ? unfinished : segment)
     if (write === segment) {
       direction.messageCount += 1

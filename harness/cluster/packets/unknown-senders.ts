@@ -17,11 +17,16 @@ import {
   PAIRS_MIN,
   type Vantage,
 } from '../../../analysis/metrics/inference/inferred-cycle.ts'
+import type { FrameGuess } from '../../../analysis/readers/packets/encrypted-http2.ts'
 import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
 import { LOCALHOST } from '../../network/lan.ts'
 
 /** With an unknown end, `connection` is set for UDP too. `numbers` are those in the text of an unknown sender. */
-export type LoggedTransfer = Transfer & { readonly numbers?: readonly string[] }
+export type LoggedTransfer = Transfer & {
+  readonly numbers?: readonly string[]
+  /** Set on a TLS connection whose client offered HTTP/2. */
+  readonly frames?: FrameGuess | undefined
+}
 
 /** Below this share, such messages are joins and state syncs beside the probes, and are left out. */
 export const UNKNOWN_SHARE_MIN = 0.2

@@ -25,7 +25,7 @@ export class ConductLog {
   readonly #errors: LoggedErrors
 
   /** The lines of crash reports are taken out of `errors`, for a caller that keeps logged errors. */
-  constructor(errors: LoggedErrors = { forget: () => [] }) {
+  constructor(errors: LoggedErrors = { forget: () => {} }) {
     this.#errors = errors
     this.#crashes = new CrashLog(errors)
   }
@@ -42,8 +42,7 @@ export class ConductLog {
     if (process.ignoredRequest) this.#takeHang(process.addresses, process.ignoredRequest)
     const exit = process.unexpectedExit ?? process.crashOnStop
     if (exit === undefined) return undefined
-    const logged = this.#errors.forget(process.crashes?.endingLogLines ?? [])
-    if (logged.length > 0) exit.formerSignatures = [...(exit.formerSignatures ?? []), ...logged]
+    this.#errors.forget(process.crashes?.endingLogLines ?? [])
     this.#exits.push(exit)
     return exit
   }

@@ -62,7 +62,7 @@ export type LaunchOptions = MemberOptions & {
   readonly eventWaitMs?: number | undefined
 }
 
-/** Only for our own member programs, and not part of the contract. `subjects/building/held-reports.go` explains them. */
+/** Only for our own member programs, and not part of the contract. `subjects/member-code/held-reports.go` explains them. */
 export type CostCommand = {
   readonly command: 'hold' | 'release' | 'expire' | 'gossip' | 'cycle' | 'time-out' | 'side-call'
 }
@@ -202,10 +202,7 @@ export class LaunchedProcess {
     // The promise is rejected when the process ends, possibly with no caller waiting for it.
     this.#becameReady.promise.catch(() => {})
     this.finished = this.#listen()
-    command.readStderr((line) => {
-      this.#eventWatch?.take(line)
-      void this.#log(this.#logLine(line, 'stderr'), 'stderr')
-    })
+    command.readStderr((line) => void this.#log(this.#logLine(line, 'stderr'), 'stderr'))
   }
 
   /** The name of the process in messages. */
@@ -420,7 +417,8 @@ export class LaunchedProcess {
     if (this.#speaksContract || unreportedBy(this.program).length === 0) this.#command.endInput()
     if (this.#leaveSignal !== undefined) this.#command.signal('SIGTERM')
     // Only a running member that speaks the contract has final events worth waiting for.
-    const isAbandoned = this.condition === 'starting' || !this.#speaksContract
+    const isAbandoned =
+      this.condition === 'starting' || !this.#speaksContract || this.#eventWatch?.isUnproven
     const graceMs = isAbandoned ? ABANDON_MS : this.#leaveMs + flushMs
     if (isAbandoned || flushMs < this.#stopTimeoutMs) await endWithin(this.#command, graceMs)
     else await this.#awaitEnd({ kind: 'stop', graceMs })
@@ -454,6 +452,7 @@ export class LaunchedProcess {
     // Its lines so far were logs, and not invalid events.
     this.problemCount = 0
     this.problems.length = 0
+    if (this.hasBeenReady) return
     const [agent = ''] = this.addresses
     this.#takeDerived({ event: 'ready', agent, timeNs: nowNs() })
   }
@@ -474,7 +473,8 @@ export class LaunchedProcess {
   /** The signal that makes the member leave. Undefined if the member leaves on a command instead. */
   get #leaveSignal(): NodeJS.Signals | undefined {
     const leave = this.program.adapted && leaveSignalOf(this.program.adapted.adapter)
-    return leave === 'none' || this.#eventWatch?.state === 'silent' ? 'SIGTERM' : leave
+    const ignoresCommands = this.#eventWatch?.state === 'silent' || this.#eventWatch?.isUnproven
+    return leave === 'none' || ignoresCommands ? 'SIGTERM' : leave
   }
 
   async #listen(): Promise<void> {

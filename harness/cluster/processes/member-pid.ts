@@ -13,9 +13,11 @@ type Listening = { readonly address: string; readonly process: { readonly pid: n
  */
 export async function memberPid({ address, process }: Listening): Promise<number | undefined> {
   const port = Number(address.split(':').at(-1))
-  const sockets = (await boundSockets(process.pid)).filter((one) => one.port === port)
+  const bound = await boundSockets(process.pid)
+  const sockets = bound.filter((one) => one.port === port)
   for (const pid of pidsOfTree(process.pid).toReversed()) {
-    if ((await heldBy(pid, sockets)).length > 0) return pid
+    // A program may choose its port itself.
+    if ((await heldBy(pid, sockets.length > 0 ? sockets : bound)).length > 0) return pid
   }
   return sockets.length === 0 ? process.pid : undefined
 }

@@ -2,7 +2,7 @@
  * Keeps members from probing in lockstep. A probe that always follows another runs faster, because the core is awake
  * and the caches are warm. With fixed offsets between members, RTT would depend on those offsets and vary between runs
  * of any length. To verify, make `withOwnInterval` return `protocol` unchanged, and check the standard deviation that
- * `npm run bench:compare -- --only resample` prints.
+ * `npm run bench -- compare --only resample` prints.
  */
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configProblems } from '../../../agent/protocol/validate-config.ts'

@@ -4,8 +4,8 @@ import { UserError } from '../../machine/errors.ts'
 
 export const STOP_TIMEOUT_VARIABLE = 'SWIMBENCH_STOP_TIMEOUT'
 
-/** Docker's default, within which many programs drain. Serf, too, keeps running for some seconds after a leave. */
-const DEFAULT_MS = 10_000
+/** The default of Kubernetes, within which servers are written to drain. Only a bound can tell a hang from a drain. */
+const DEFAULT_MS = 30_000
 const [MIN_MS, MAX_MS] = [1000, 3_600_000]
 
 /** Throws if the user's value is invalid. */
@@ -15,6 +15,6 @@ export function stopTimeoutMs(text = process.env[STOP_TIMEOUT_VARIABLE]): number
   if (parsed.ok && parsed.ms >= MIN_MS && parsed.ms <= MAX_MS) return parsed.ms
   const problem = parsed.ok ? `${text} is not between 1s and 1h` : parsed.problem
   throw new UserError(`${STOP_TIMEOUT_VARIABLE}: ${problem}`, {
-    suggestion: 'Set it to the time that a member may take to exit, such as 30s.',
+    suggestion: 'Set it to the time that a member may take to exit, such as 1m.',
   })
 }

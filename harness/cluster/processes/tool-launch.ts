@@ -20,6 +20,10 @@ export type ToolLaunch = {
   readonly javaOptions?: readonly string[]
   /** Comes first on PYTHONPATH, also if the command sets that. */
   readonly pythonPath?: string
+  /** Comes first on PATH. */
+  readonly pathEntry?: string
+  /** The members are timed, so no wrapper admits a tracer to them. */
+  readonly isTimed?: boolean
   /** Further options, for the built-in agent only. */
   readonly agentOptions?: readonly string[]
   /** The working directory of a member whose command is `node`. */
@@ -74,9 +78,21 @@ export function launchedFor(
 }
 
 /** The variables that the tool adds to every member's environment. */
-export function variablesFor({ environment, pythonPath }: ToolLaunch): Record<string, string> {
-  const path = [pythonPath, process.env['PYTHONPATH']].filter(Boolean).join(':')
-  return { ...environment, ...(pythonPath && { PYTHONPATH: path }) }
+export function variablesFor({
+  environment,
+  pythonPath,
+  pathEntry,
+}: ToolLaunch): Record<string, string> {
+  return {
+    ...environment,
+    ...(pythonPath && { PYTHONPATH: before(process.env['PYTHONPATH'], pythonPath) }),
+    ...(pathEntry && { PATH: before(process.env['PATH'], pathEntry) }),
+  }
+}
+
+/** The slash tells `sitecustomize.py` that the variable was empty. */
+function before(path: string | undefined, folder: string): string {
+  return path ? `${folder}:${path}` : `${folder}/`
 }
 
 /** A variable in the command replaces that of the environment. */
@@ -84,7 +100,7 @@ function withPythonPath(command: StartCommand, folder: string | undefined): Star
   if (folder === undefined) return command
   const variables = programIndex([command.file, ...command.args]) - 1
   const args = command.args.map((word, at) =>
-    at < variables ? word.replace(/^PYTHONPATH=/, (name) => `${name}${folder}:`) : word,
+    at < variables ? word.replace(/(?<=^PYTHONPATH=).*/s, (path) => before(path, folder)) : word,
   )
   return { ...command, args }
 }

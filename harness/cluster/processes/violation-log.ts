@@ -1,6 +1,5 @@
 /** Groups the members' violations and data races by signature, in bounded memory. */
 import { type ErrorEvent, VIOLATION_CODE } from '../../../agent/contract.ts'
-import { formerRaceSignature } from '../../../analysis/judgement/signatures/former-signatures.ts'
 import { crashSignature, lineSignature } from '../../../analysis/judgement/signatures/signature.ts'
 import { reportIn } from '../../../analysis/readers/crash-report.ts'
 import { quotable } from '../../../analysis/readers/logs/redact.ts'
@@ -28,7 +27,6 @@ export class ViolationLog {
     else if (this.#found.size < SIGNATURES_MAX) {
       const stacks = message.split('\n\n', 2).map((stack) => stack.split('\n', STACK_LINES_MAX))
       const lines = stacks.flat().map(quotable)
-      const former = race ? formerRaceSignature(message) : signature
       this.#found.set(signature, {
         kind,
         signature,
@@ -37,7 +35,6 @@ export class ViolationLog {
         count: 1,
         lines,
         ...(race && { frames: race.frames }),
-        ...(former !== signature && { formerSignatures: [former] }),
       })
     }
     return true

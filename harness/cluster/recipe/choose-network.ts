@@ -7,7 +7,15 @@ import { UserError } from '../../machine/errors.ts'
 import { allowance } from '../../machine/rights/this-process.ts'
 import { namespaceObstacle, type Obstacle } from '../../network/network-access.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
-import { type Needs, type Recipe, settledRecipe, suits } from './recipe.ts'
+import {
+  type CompleteRecipe,
+  type Needs,
+  type NetworkOption,
+  networkIn,
+  type Recipe,
+  settledRecipe,
+  suits,
+} from './recipe.ts'
 import { sharesHost, tableOf } from './table.ts'
 
 type Program = Pick<
@@ -22,12 +30,11 @@ type Program = Pick<
   | 'typedCommand'
   | 'observed'
 >
-type NetworkOption = 'loopback' | 'virtual' | 'real' | undefined
 
 type NetworkRequest = {
   readonly program: Program
   /** Undefined leaves the choice to the program, and then to the machine. */
-  readonly isVirtual?: boolean | undefined
+  readonly network?: NetworkOption
   /** The packets are to be saved. */
   readonly savesPackets?: boolean | undefined
 }
@@ -39,12 +46,31 @@ export type NetworkChoice = {
   readonly obstacle?: Obstacle
 }
 
+/** What `startCluster` follows. `row` is the one that a search tries, if any. */
+export async function completeRecipe(
+  request: NetworkRequest & Needs & { readonly isRemote?: boolean | undefined },
+  row?: Recipe,
+): Promise<CompleteRecipe & Pick<NetworkChoice, 'obstacle'>> {
+  const { program, basePort, isRemote, hasOnePort } = request
+  const rowOn = (network: NetworkOption): Recipe =>
+    row ?? recipeOf(program, { ...request, network })
+  if (isRemote) {
+    const hasSwitch =
+      request.network === undefined ? !program.isOurs : request.network === 'virtual'
+    return { ...rowOn('virtual'), basePort, network: hasSwitch ? 'virtual' : 'hosts' }
+  }
+  const network = hasOnePort ? 'virtual' : ((row && networkIn(row)) ?? request.network)
+  const { loopback, ...fallback } = await chooseNetwork({ ...request, network })
+  const recipe = rowOn(loopback ? 'loopback' : 'virtual')
+  return { ...recipe, basePort, network: loopback ?? 'virtual', ...fallback }
+}
+
 /** The recipe of a cluster that does not search. Unless one is settled, a command gets a host for each member if it can. */
 export function recipeOf(program: Program, needs: Partial<Needs> = {}): Recipe {
   const { typedCommand } = program
   if (typedCommand === undefined) return {}
   const settled = settledRecipe(program)
-  if (settled !== undefined && suits(settled, needs.isVirtual)) return settled
+  if (settled !== undefined && suits(settled, needs.network)) return settled
   const rows = tableOf(typedCommand, { nodes: 1, ...needs, prefersHosts: true })
   return rows.find(({ firstSeed }) => firstSeed === settled?.firstSeed) ?? {}
 }
@@ -63,21 +89,21 @@ function needsLoopback(program: Program): boolean {
 /** Whether all members have the same port, and so cannot share a host. */
 export function needsHostEach(program: Program): boolean {
   if (program.typedCommand === undefined) return program.port !== undefined
-  return recipeOf(program, { isVirtual: false }).place === undefined
+  return recipeOf(program, { network: 'loopback' }).place === undefined
 }
 
 export async function chooseNetwork(request: NetworkRequest): Promise<NetworkChoice> {
-  const { program, isVirtual, savesPackets } = request
-  if (isVirtual) return {}
+  const { program, network, savesPackets } = request
+  if (network === 'virtual') return {}
   // Our agent reports everything itself. On the machine's own loopback, users can reach it by its port.
   if (program.isOurs && program.rttSource === undefined && !savesPackets)
     return { loopback: 'uncaptured' }
   const obstacle = await namespaceObstacle()
-  if (needsHostEach(program) && (obstacle || isVirtual === false))
+  if (needsHostEach(program) && (obstacle || network !== undefined))
     throw samePortRefusal(program.name, obstacle)
   if (obstacle === undefined)
-    return isVirtual === false || needsLoopback(program) ? { loopback: 'private' } : {}
-  if (program.isServer && isVirtual === undefined) throw serverRefusal(program.name, obstacle)
+    return network !== undefined || needsLoopback(program) ? { loopback: 'private' } : {}
+  if (program.isServer && network === undefined) throw serverRefusal(program.name, obstacle)
   return { loopback: (await allowance()).may.packets ? 'captured' : 'uncaptured', obstacle }
 }
 
@@ -164,6 +190,17 @@ export function networkOfSides(
   return isLoopbackChosen(programs, network) ? { network: 'loopback' } : {}
 }
 
+/** The option for runs whose traffic is counted, or that run side by side. Then our agent too gets the virtual network. */
+export function isolatedNetwork(
+  programs: readonly Program[],
+  network: NetworkOption,
+  hasFaults = false,
+): { readonly network?: NonNullable<NetworkOption> } {
+  return hasFaults || programs.every(({ isOurs }) => isOurs)
+    ? { network: network ?? 'virtual' }
+    : {}
+}
+
 /** The one network of all sides of a measurement. Our agent follows the other programs, to stay comparable. */
 export async function chooseCommonNetwork(
   programs: readonly Program[],
@@ -174,8 +211,7 @@ export async function chooseCommonNetwork(
     programs.find(({ isOurs }) => !isOurs) ??
     programs[0]
   if (program === undefined || network === 'virtual') return {}
-  const isVirtual = isLoopbackChosen(programs, network) ? false : undefined
-  const choice = await chooseNetwork({ program, isVirtual })
+  const choice = await chooseNetwork({ program, ...networkOfSides(programs, { network }) })
   // The adapter of another side is no consent to run a server without isolation.
   if (program.isServer && choice.obstacle && network !== 'loopback')
     throw serverRefusal(program.name, choice.obstacle)
@@ -187,7 +223,7 @@ export async function mustTakeTurns(programs: readonly Program[], basePort = 0):
   // Our agent uses the machine's own loopback even where it could have namespaces.
   if (basePort > 0 && programs.every(({ isOurs }) => isOurs)) return true
   const hasFixedPorts = (program: Program): boolean => {
-    const { ports, ownAddresses } = recipeOf(program, { isVirtual: false })
+    const { ports, ownAddresses } = recipeOf(program, { network: 'loopback' })
     return (program.ports ?? ports?.first ?? ownAddresses) !== undefined
   }
   return (basePort > 0 || programs.some(hasFixedPorts)) && (await namespaceObstacle()) !== undefined

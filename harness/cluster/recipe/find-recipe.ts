@@ -1,11 +1,8 @@
 /** The one search for a recipe. It has the caller start its own cluster with each row, so the cluster that passes is the one that is measured. */
 import { UserError } from '../../machine/errors.ts'
-import { isStopping } from '../../machine/interruption.ts'
-import { mayTryRoot, mentionsRefusal, noteRootMembers } from '../../machine/sudo/root-if-needed.ts'
-import { attemptAsRoot } from '../../machine/sudo/runs-as.ts'
-import { sudoUser } from '../../machine/sudo/sudo-user.ts'
 import { brokenFormation } from '../formation.ts'
 import { startCluster } from '../start-cluster.ts'
+import { completeRecipe } from './choose-network.ts'
 import { retryNote, type SeenAttempt } from './failure-text.ts'
 import { findAddresses, readyAtOnce } from './find-ports.ts'
 import { keepRecipe } from './kept-recipes.ts'
@@ -30,12 +27,9 @@ export async function withRecipe<Result>(
   const search = new Search(request, await planSearch(request))
   for (;;) {
     using trial = search.begin()
-    const perform = async (): Promise<Result> => {
-      if (trial.recipe.ownAddresses === 'unknown') await findOwnAddresses(request, trial)
-      return await attempt(trial)
-    }
     try {
-      const result = await (search.isRoot ? attemptAsRoot('member', perform) : perform())
+      if (trial.recipe.ownAddresses === 'unknown') await findOwnAddresses(request, trial)
+      const result = await attempt(trial)
       await search.end(trial)
       return result
     } catch (error) {
@@ -54,8 +48,6 @@ class Search implements Referee {
   #row: Recipe
   /** No row has passed, and the best is started again with all its time. */
   #isFinal = false
-  /** Set while the members are tried as root: what one of them said when it was refused. */
-  #refusal: string | undefined
 
   constructor(request: RecipeRequest, plan: SearchPlan) {
     this.program = request.program
@@ -63,10 +55,6 @@ class Search implements Referee {
     this.#request = request
     this.#plan = plan
     this.#row = plan.rows[0] ?? {}
-  }
-
-  get isRoot(): boolean {
-    return this.#refusal !== undefined
   }
 
   get patienceMs(): number | undefined {
@@ -113,29 +101,11 @@ class Search implements Referee {
       this.#row = next
       return retryNote(attempt, next, false)
     }
-    const refusal = this.tried.map((one) => one.lastWords().join('\n')).find(mentionsRefusal)
-    const asRoot = refusal && this.refused(refusal)
-    if (asRoot) {
-      this.#row = this.#plan.rows[0] ?? {}
-      return asRoot
-    }
     const best = this.#isFinal ? undefined : bestAttempt(this.tried)
     this.#isFinal = true
     if (best === undefined || best === attempt) return undefined
     this.#row = best.row
     return retryNote(attempt, best.row, true)
-  }
-
-  refused(output: string): string | undefined {
-    if (!mayTryRoot() || this.isRoot || this.#request.isSettled || isStopping()) return undefined
-    this.#refusal = output
-    this.#isFinal = false
-    this.tried = []
-    return `A member was refused something as ${sudoUser()?.name}. Trying the members as root.`
-  }
-
-  formed(): void {
-    if (this.#refusal !== undefined) noteRootMembers(this.#refusal)
   }
 
   async end({ recipe, hasPassed }: Trial): Promise<void> {
@@ -163,9 +133,10 @@ export async function forgetRecipe(request: RecipeRequest): Promise<void> {
 async function findOwnAddresses(request: RecipeRequest, trial: Trial): Promise<void> {
   const { program, protocol } = request
   const signal = AbortSignal.any([request.signal, trial.signal])
-  const spec = { program: readyAtOnce(program), protocol, signal, nodes: 1, seed: 0, basePort: 0 }
+  const spec = { program: readyAtOnce(program), protocol, signal, nodes: 1, seed: 0 }
+  const recipe = await completeRecipe({ ...spec, basePort: 0 }, trial.recipe)
   const log: Trial['log'] = (...line) => trial.log(...line)
-  await using started = await startCluster({ ...spec, recipe: trial.recipe }, { log })
+  await using started = await startCluster({ ...spec, recipe }, { log })
   const { cluster } = started
   const found = await findAddresses(cluster, program.typedCommand ?? '', trial.recipe, signal)
   const shared = found?.find((address, at) => found.indexOf(address) !== at)

@@ -7,7 +7,7 @@ import { userCache } from '../../machine/files/user-cache.ts'
 import { writeWhole } from '../../machine/files/write.ts'
 import { jsonObject } from '../../machine/json-object.ts'
 import { readText } from '../../machine/process-info.ts'
-import type { Needs, Program, Recipe } from './recipe.ts'
+import { type Needs, type Program, placeOn, type Recipe } from './recipe.ts'
 
 const recipe = z.object({
   place: z.enum(['one-host', 'host-each']),
@@ -57,8 +57,8 @@ export async function updateKept(program: Program, changes: Partial<Kept>): Prom
   await writeWhole(folder(), fileNameOf(program.typedCommand), text).catch(() => {})
 }
 
-function keyOf({ isVirtual, hasOnePort, basePort }: Partial<Needs>): string {
-  const place = isVirtual === undefined ? 'any' : isVirtual ? 'host-each' : 'one-host'
+function keyOf({ network, hasOnePort, basePort }: Partial<Needs>): string {
+  const place = network === undefined ? 'any' : placeOn(network)
   return `${hasOnePort ? 'one-port' : place} ${basePort || 'default'}`
 }
 

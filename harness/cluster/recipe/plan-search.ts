@@ -4,7 +4,7 @@ import { namespaceObstacle } from '../../network/network-access.ts'
 import type { ClusterOptions } from '../processes/cluster-options.ts'
 import { recipeOf } from './choose-network.ts'
 import { keptRecipe } from './kept-recipes.ts'
-import { type Needs, type Recipe, settledRecipe, suits } from './recipe.ts'
+import { type Needs, type NetworkOption, type Recipe, settledRecipe, suits } from './recipe.ts'
 import { tableOf } from './table.ts'
 
 export type RecipeRequest = Pick<ClusterOptions, 'program' | 'protocol' | 'signal' | 'isRemote'> & {
@@ -12,8 +12,6 @@ export type RecipeRequest = Pick<ClusterOptions, 'program' | 'protocol' | 'signa
   readonly note?: ((text: string) => void) | undefined
   /** Replaces the table. Nothing is then kept for later commands. */
   readonly rows?: readonly Recipe[] | undefined
-  /** Asked if nothing is kept: whether stored runs of the command had a host each. They stay comparable if the members still do. */
-  readonly usedHostEach?: (() => Promise<boolean>) | undefined
   /** Tests even a row that has no rival. */
   readonly isProof?: boolean
   /** The clusters of an experiment have to stay alike, so they start again only for a late event. */
@@ -34,16 +32,14 @@ export async function planSearch(request: RecipeRequest): Promise<SearchPlan> {
   if (rows !== undefined) return { rows }
   if (isSettled) return { rows: [recipeOf(program, request.needs)] }
   if (program.typedCommand === undefined) return { rows: [{}] }
-  const needs = { ...request.needs, isVirtual: await placeNeeded(request.needs) }
-  const { isVirtual, basePort, hasOnePort } = needs
+  const needs = { ...request.needs, network: await networkNeeded(request.needs) }
+  const { network, basePort, hasOnePort, prefersHosts } = needs
   const kept = keptRecipe(program, needs)
-  const isOpen = kept === undefined && isVirtual === undefined
-  const prefersHosts = needs.prefersHosts || (isOpen && (await request.usedHostEach?.()))
-  const table = tableOf(program.typedCommand, { ...needs, prefersHosts })
+  const table = tableOf(program.typedCommand, needs)
   // `chooseNetwork` refuses such a command.
   if (table.length === 0) return { rows: [{}] }
   const fits = (row: Recipe | undefined): row is Recipe =>
-    row !== undefined && suits(row, isVirtual) && (!prefersHosts || row.place === table[0]?.place)
+    row !== undefined && suits(row, network) && (!prefersHosts || row.place === table[0]?.place)
   const [settled, ofPlainRun] = [settledRecipe(program), keptRecipe(program, { basePort })]
   // The seed that the first member accepts seldom depends on its place.
   const { firstSeed } = settled ?? ofPlainRun ?? {}
@@ -62,7 +58,7 @@ export async function planSearch(request: RecipeRequest): Promise<SearchPlan> {
   }
 }
 
-async function placeNeeded({ isVirtual, hasOnePort }: Needs): Promise<boolean | undefined> {
-  if (hasOnePort) return true
-  return isVirtual ?? ((await namespaceObstacle()) === undefined ? undefined : false)
+async function networkNeeded({ network, hasOnePort }: Needs): Promise<NetworkOption> {
+  if (hasOnePort) return 'virtual'
+  return network ?? ((await namespaceObstacle()) === undefined ? undefined : 'loopback')
 }

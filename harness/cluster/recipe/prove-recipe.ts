@@ -1,6 +1,6 @@
 /** Finds the recipe before an experiment, whose clusters must all start alike and so cannot search themselves. */
-import { mayTryRoot } from '../../machine/sudo/root-if-needed.ts'
 import { type ClusterObserver, type StartedCluster, startCluster } from '../start-cluster.ts'
+import { completeRecipe } from './choose-network.ts'
 import { withRecipe } from './find-recipe.ts'
 import { planSearch, type RecipeRequest } from './plan-search.ts'
 import { arePlacedAlike, type Recipe, settle, settledRecipe, suits } from './recipe.ts'
@@ -25,8 +25,12 @@ export async function proveRecipe<Result>(
   const needs = { ...request.needs, nodes: Math.min(request.needs.nodes, MEMBERS_MAX) }
   return await withRecipe({ ...request, needs, isProof: true }, async (trial) => {
     const signal = AbortSignal.any([request.signal, trial.signal])
-    const spec = { ...needs, program, protocol, eventWaitMs: EVENT_WAIT_MS, trial, signal, seed: 0 }
-    await using started = await startCluster({ ...spec, ignoresJoins: true }, observer)
+    const recipe = await completeRecipe({ ...needs, program }, trial.recipe)
+    const spec = { program, protocol, recipe, nodes: needs.nodes, trial, signal, seed: 0 }
+    await using started = await startCluster(
+      { ...spec, eventWaitMs: EVENT_WAIT_MS, ignoresJoins: true },
+      observer,
+    )
     await trial.tested
     signal.throwIfAborted()
     const result = await read(started, trial.recipe)
@@ -47,7 +51,7 @@ export async function proveIfOpen(
   const isRival = (row: Recipe): boolean =>
     settledRecipe(program) === undefined ? row !== first : !arePlacedAlike(row, first)
   const isOpen = first !== kept && (first.ownAddresses === 'unknown' || rows.some(isRival))
-  if (isOpen || (mayTryRoot() && !program.isOurs)) await proveRecipe(request, { read })
+  if (isOpen) await proveRecipe(request, { read })
   else settle(program, first)
 }
 
@@ -56,12 +60,12 @@ const settling = new WeakMap<object, Promise<void>>()
 
 /**
  * For a command whose place is decided, such as `check` or a sweep. It takes the first row on trust, and starts members only if
- * that leaves their ports open, or if they may need root.
+ * that leaves their ports open.
  */
 export async function settleRecipe(request: RecipeRequest): Promise<void> {
   const { program, needs } = request
   const known = settledRecipe(program)
-  if (program.isOurs || (known !== undefined && suits(known, needs.isVirtual))) return
+  if (program.isOurs || (known !== undefined && suits(known, needs.network))) return
   const key = program.observed ?? program.start
   const settled = settling.get(key) ?? findFirst(request)
   settling.set(key, settled)
@@ -79,8 +83,7 @@ async function findFirst(request: RecipeRequest): Promise<void> {
   const mayHaveOtherPorts =
     first !== kept &&
     rows.some(({ place, ports }) => place === first.place && ports?.first !== first.ports?.first)
-  if (!mayHaveOtherPorts && first.ownAddresses !== 'unknown' && !mayTryRoot())
-    return settle(program, first)
+  if (!mayHaveOtherPorts && first.ownAddresses !== 'unknown') return settle(program, first)
   const nodes = mayHaveOtherPorts ? 2 : 1
   await proveRecipe({ ...request, needs: { ...needs, nodes } }, { read() {} })
 }

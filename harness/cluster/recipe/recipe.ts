@@ -1,6 +1,7 @@
 /** A recipe says how the members of a program start so that they find each other, and a table lists those that are worth a try. */
 import { isDeepStrictEqual } from 'node:util'
 import { hostOf, portOf } from '../../../analysis/readers/packets/address.ts'
+import type { Loopback } from '../../../analysis/records/traffic.ts'
 import { DEFAULT_BASE_PORT } from '../../machine/ports.ts'
 import { LAN, LOCALHOST } from '../../network/lan.ts'
 import type { FirstSeed, MemberProgram } from '../../subjects/implementation.ts'
@@ -17,11 +18,21 @@ export type Recipe = {
   readonly firstSeed?: FirstSeed
 }
 
+/** A recipe that leaves nothing open, because it also has the network that the machine gives its place. */
+export type CompleteRecipe = Recipe & {
+  /** `hosts` is the own network of remote hosts. */
+  readonly network: 'virtual' | 'hosts' | Loopback
+  /** The first port that the user asked for. With 0, any free ports will do. */
+  readonly basePort: number | undefined
+}
+
+/** The values of `--network`. Only `virtual` gives each member a host. Undefined leaves that to the search. */
+export type NetworkOption = 'loopback' | 'virtual' | 'real' | undefined
+
 /** What the user's flags and the scenario ask of a cluster. */
 export type Needs = {
   readonly nodes: number
-  /** True for a host each, and false for one host. Undefined leaves that to the search. */
-  readonly isVirtual?: boolean | undefined
+  readonly network?: NetworkOption
   /** A host each comes first, because something may need it later: a network fault, or runs that these will be compared with. */
   readonly prefersHosts?: boolean | undefined
   /** On remote hosts and among scripted peers, all members have a host each and the same port. */
@@ -44,8 +55,12 @@ export function settledRecipe({ observed }: Program): Recipe | undefined {
   return observed && settled.get(observed)
 }
 
-export function suits({ place }: Recipe, isVirtual: boolean | undefined): boolean {
-  return isVirtual === undefined || place === undefined || isVirtual === (place === 'host-each')
+export function suits({ place }: Recipe, network: NetworkOption): boolean {
+  return network === undefined || place === undefined || place === placeOn(network)
+}
+
+export function placeOn(network: NonNullable<NetworkOption>): Recipe['place'] {
+  return network === 'virtual' ? 'host-each' : 'one-host'
 }
 
 /** Whether two rows differ at most in the first member's seed. */
@@ -54,8 +69,8 @@ export function arePlacedAlike(one: Recipe, other: Recipe): boolean {
 }
 
 /** What a row asks of `chooseNetwork`. Undefined if it leaves that to the program. */
-export function isVirtualIn({ place }: Recipe): boolean | undefined {
-  return place === undefined ? undefined : place === 'host-each'
+export function networkIn({ place }: Recipe): NetworkOption {
+  return place && (place === 'host-each' ? 'virtual' : 'loopback')
 }
 
 /** The address that the second member has where the members have namespaces. */

@@ -53,7 +53,7 @@ export function tableOf(text: string, needs: Needs): Recipe[] {
   const isSharedFirst =
     sharesHost(text) || (told.port && !told.host && !isSeedToldByHost(told) && !needs.prefersHosts)
   const placements = (isSharedFirst ? [...shared, ...own] : [...own, ...shared]).filter((one) =>
-    suits(one, needs.hasOnePort || needs.isVirtual),
+    suits(one, needs.hasOnePort ? 'virtual' : needs.network),
   )
   const [first = ''] = commandsIn(text)
   return placements.flatMap((placement) => [
@@ -111,7 +111,7 @@ function otherSeedsOf(command: string): FirstSeed[] {
   return mayHaveSwitchBeforeSeed(command) ? ['empty', 'peer', 'none'] : ['none', 'peer']
 }
 
-function onOneHost(told: Told, { basePort, nodes, isVirtual }: Needs): Recipe[] {
+function onOneHost(told: Told, { basePort, nodes, network }: Needs): Recipe[] {
   const place = 'one-host'
   const from = (first: number): Recipe => ({ place, ports: { first, step: 1 } })
   if (!told.port && told.isSeveral) {
@@ -126,7 +126,8 @@ function onOneHost(told: Told, { basePort, nodes, isVirtual }: Needs): Recipe[] 
   if (!told.port) return [from(DEFAULT_BASE_PORT)]
   const consecutive: Recipe = { place, ports: { step: 1 } }
   if (told.has(...SEED_PLACEHOLDERS)) {
-    const mustShare = isVirtual === false || !told.has(...SEED_HOST_PLACEHOLDERS)
+    const mustShare =
+      (network !== undefined && network !== 'virtual') || !told.has(...SEED_HOST_PLACEHOLDERS)
     return [{ place, ports: { step: PORT_STEP } }, ...(mustShare ? [consecutive] : [])]
   }
   // The program may know its peers by itself, and an address in its command may be that of another service.
@@ -138,11 +139,11 @@ function onOneHost(told: Told, { basePort, nodes, isVirtual }: Needs): Recipe[] 
   return [...(localSeed === undefined ? [] : [from(localSeed)]), consecutive, ...others.map(from)]
 }
 
-function onHostEach(told: Told, { basePort, hasOnePort, isVirtual }: Needs): Recipe[] {
+function onHostEach(told: Told, { basePort, hasOnePort, network }: Needs): Recipe[] {
   const place = 'host-each'
   // Members that call localhost cannot meet there.
   const localSeed = told.isSeveral ? literalSeedOf(told, LOCAL_HOSTS) : localSeedOf(told)
-  if (localSeed !== undefined && !isVirtual && sharesHost(told.text)) return []
+  if (localSeed !== undefined && network !== 'virtual' && sharesHost(told.text)) return []
   const literal = literalSeedOf(told, [FIRST_HOST])?.port
   const first = basePort || literal
   const withStep = (step: number): Recipe => ({ place, ports: { ...(first && { first }), step } })

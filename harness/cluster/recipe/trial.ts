@@ -2,7 +2,6 @@
 import { lastLinesIn } from '../../../analysis/readers/crash-report.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { maskLog } from '../../machine/credentials.ts'
-import { mentionsRefusal } from '../../machine/sudo/root-if-needed.ts'
 import { plainLine } from '../../subjects/log-patterns.ts'
 import { awaitFormation, brokenFormation, type Formation, type Forming } from '../formation.ts'
 import type { LaunchedProcess, ProcessObserver } from '../processes/launched-process.ts'
@@ -34,9 +33,6 @@ export type Referee = Pick<Forming, 'program' | 'protocol'> & {
   readonly tried: readonly SeenAttempt[]
   /** Returns the note for the next attempt, or undefined if this one has to go on. */
   failed(attempt: SeenAttempt): string | undefined
-  formed(): void
-  /** As `failed`, for a member that was refused something after its cluster had formed. */
-  refused(output: string): string | undefined
 }
 
 const LINES_KEPT = 200
@@ -87,13 +83,6 @@ export class Trial implements ProcessObserver, Disposable {
     })
   }
 
-  /** Any other exit from a cluster that has formed is a result, which a second attempt might hide. */
-  ended({ unexpectedExit }: LaunchedProcess): void {
-    const output = unexpectedExit?.lastLines.join('\n') ?? ''
-    if (this.#isFormed && !this.#stop.aborted && mentionsRefusal(output))
-      this.#abandon(this.#referee.refused(output))
-  }
-
   /** Returns the formation, with all attempts as its problem if this one is the last and has failed too. */
   async judge(cluster: ProcessCluster, forming: Forming): Promise<Formation> {
     const { patienceMs } = this.#referee
@@ -120,7 +109,6 @@ export class Trial implements ProcessObserver, Disposable {
         this.fail(cluster, UNCONVERGED)
       if (this.signal.aborted) return formation
       this.#isFormed = true
-      this.#referee.formed()
       // Members that were given up early, and went on for lack of another row, were only slow.
       if (test === undefined || this.hasPassed === false) this.hasPassed = true
       this.tested = (test ?? Promise.resolve(true)).then((hasPassed) => {

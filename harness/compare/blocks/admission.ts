@@ -8,22 +8,10 @@ import { readTreeTimes } from '../../machine/thread-times.ts'
 import { waitFor } from '../../machine/wait.ts'
 import { SIDES } from '../../measurements/side-names.ts'
 import type { StartedMembers } from '../../run/run-options.ts'
-import { blocksAtOnceFor, hasRoomForUntimed, type Load, ROUND_SIZES } from './capacity.ts'
+import { blocksAtOnceFor, type Load, ROUND_SIZES } from './capacity.ts'
 import type { Pairing } from './round.ts'
-import { runsMsOf } from './sizing.ts'
 
-export type AdmissionHooks = {
-  /** Called when it is known how many blocks the round has, and about how long they will take. */
-  readonly announce?: (pairing: Pairing, blocks: number, roundMs: number) => void
-  /** Starts the untimed trials, if there is room for them. They are dropped if the round is set aside. */
-  readonly startBeside?: ((pairing: Pairing) => Promise<AsyncDisposable | undefined>) | undefined
-}
-
-type Admitted = {
-  readonly blocks: number
-  readonly machineShare: number
-  readonly beside: AsyncDisposable | undefined
-}
+type Admitted = { readonly blocks: number; readonly machineShare: number }
 
 type Admission = {
   /** Takes a cluster whose members listen, or nothing when a run has ended. */
@@ -32,10 +20,6 @@ type Admission = {
   readonly admitted: Promise<Admitted>
 }
 
-/** Forming a cluster and storing its run, and our own CPU time for each member. To check: `npm run bench -- compare --subject fixed`. */
-const OVERHEAD = { ms: 3000, cpuMsPerMember: 110 }
-/** Eight interpreters start within this CPU time, and eight JVMs do not. */
-const HEAVY_START_CPU_S = 5
 /** More blocks than the first look needs pay only if each has few probes, and if they start within half of a run. */
 const BEYOND_FIRST_LOOK = { packetsPerS: 80, startS: 5 }
 /** A small program is calm at once. One that compiles its code, or is still joining, gets longer to calm down. */
@@ -49,26 +33,19 @@ type StartLoad = Load & { readonly startCpuS: number }
 export function admitting(
   pairing: Pairing,
   blocksMax: number,
-  { announce, startBeside }: AdmissionHooks,
+  announce: ((pairing: Pairing, blocks: number) => void) | undefined,
   signal: AbortSignal,
 ): Admission {
-  const { runOptions } = pairing
   const clusters: StartedMembers[] = []
   const listening = Promise.withResolvers<readonly StartedMembers[]>()
   const wanted = Math.min(blocksMax, FIRST_LOOK)
-  const isLight = (load: Load): boolean =>
-    blocksAtOnceFor(pairing, load) >= wanted && hasRoomForUntimed(pairing, load, wanted)
+  const isLight = (load: Load): boolean => blocksAtOnceFor(pairing, load) >= wanted
   const admit = async (): Promise<Admitted> => {
-    const beganAtMs = performance.now()
     const first = blocksMax > 1 ? await listening.promise : undefined
-    const startMs = performance.now() - beganAtMs
     const load = first && (await watchLoad(first, isLight, signal))
     const blocks = load ? Math.min(blocksMax, firstBlocksFor(pairing, load)) : 1
-    const runsMs = runsMsOf(runOptions, OVERHEAD.ms + runOptions.warmupMs + runOptions.durationMs)
-    announce?.(pairing, blocks, runsMs + blocks * blockStartMs(runOptions, load, startMs))
-    const hasRoom = load !== undefined && blocks > 1 && hasRoomForUntimed(pairing, load, blocks)
-    const beside = hasRoom ? await startBeside?.(pairing) : undefined
-    return { blocks, machineShare: load?.machineShare ?? 0, beside }
+    announce?.(pairing, blocks)
+    return { blocks, machineShare: load?.machineShare ?? 0 }
   }
   const admitted = admit()
   return {
@@ -79,22 +56,6 @@ export function admitting(
       else if (clusters.push(members) === SIDES.length) listening.resolve([...clusters])
     },
   }
-}
-
-/** The time that each block adds to its round, by starting its members. The first block took `firstMs` until they listened. */
-export function blockStartMs(
-  { nodes }: Pick<Pairing['runOptions'], 'nodes'>,
-  load: StartLoad | undefined,
-  firstMs: number,
-): number {
-  const cores = availableParallelism()
-  const { startCpuS = 0, machineShare = 0, cores: ownCores = 0 } = load ?? {}
-  // Members start at ordinary priority. They get the idle cores, and about half of those that other work keeps busy.
-  const busyCores = Math.max(0, Math.min(1, machineShare) * cores - ownCores)
-  const ownMs = SIDES.length * nodes * OVERHEAD.cpuMsPerMember
-  const byCpuMs = (1000 * startCpuS + ownMs) / (cores - busyCores / 2)
-  // A start that is mostly computation takes as long again. Any other mostly waits, which blocks do together.
-  return startCpuS >= HEAVY_START_CPU_S ? Math.max(byCpuMs, firstMs) : byCpuMs
 }
 
 function firstBlocksFor(pairing: Pairing, load: StartLoad): number {

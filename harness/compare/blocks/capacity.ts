@@ -1,8 +1,7 @@
 /** How many blocks the machine can measure at once, without changing their timings. */
 import { availableParallelism } from 'node:os'
 import { mean } from 'simple-statistics'
-import { FIRST_LOOK } from '../../../analysis/compare/metrics/sequential.ts'
-import type { RunFootprint } from '../../../analysis/records/run-footprint.ts'
+import { FIRST_LOOK, LARGE_CHANGE } from '../../../analysis/compare/metrics/sequential.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { readAvailableBytes } from '../../machine/memory/limits.ts'
 import { startsSlowly } from '../../measurements/block-run-options.ts'
@@ -21,6 +20,8 @@ export type Load = {
 
 /** The share of all cores that timed clusters may use. A probe then finds two idle cores in over half of the cases, so its median stands. */
 const CPU_SHARE_MAX = 0.25
+/** The blocks that decide a large change may use more, because two rounds would double the wait for it. */
+const CPU_SHARE_FOR_FOUR = 0.375
 /**
  * Shielded members do not wait for background threads or the harness, so a few blocks may use more. With eight such blocks, the
  * clusters that have formed leave too little CPU for starting the others. A library's collector keeps its priority, so that four
@@ -35,8 +36,6 @@ const HARNESS_MAX = { members: 128, packetsPerS: 3000 }
 const FULL_MACHINE = { share: 0.9, blocks: 2 }
 /** Each divides the next, so that rounds end at the looks. */
 export const ROUND_SIZES = [2 * FIRST_LOOK, FIRST_LOOK, 4, 2, 1] as const
-/** The untimed trials have two clusters of each side, and a Go program two more. */
-const UNTIMED_BLOCKS = 4
 
 /** Idle members mostly sleep, so many blocks can measure in the same time. Each has its own processes, and so remains one observation. */
 export function blocksAtOnceFor(sides: Sides, load: Load): number {
@@ -49,15 +48,14 @@ export function blocksAtOnceFor(sides: Sides, load: Load): number {
   return ROUND_SIZES.find((count) => count <= most) ?? 1
 }
 
-/** Whether the clusters of the untimed trials can idle beside this many timed blocks, as further blocks could. */
-export function hasRoomForUntimed(sides: Sides, load: Load, blocks: number): boolean {
-  return blocksCarried(sides, load) >= blocks + UNTIMED_BLOCKS
-}
-
 /** Whether so many blocks with this load take CPU time from each other. */
-export function isOverloaded(sides: Sides, { cores }: Load, blocks: number): boolean {
-  const share = blocks > 1 ? SHIELDED.cpuShare : CPU_SHARE_MAX
-  return sides.runOptions.isDuet === true && blocks * cores > share * availableParallelism()
+export function isOverloaded(
+  sides: Sides,
+  { cores }: Pick<Load, 'cores'>,
+  blocks: number,
+): boolean {
+  const coresMax = SHIELDED.cpuShare * availableParallelism()
+  return sides.runOptions.isDuet === true && blocks * cores > coresMax
 }
 
 /** The blocks for which there is CPU time and memory. */
@@ -69,7 +67,11 @@ function blocksCarried({ builds, runOptions }: Sides, load: Load): number {
   )
   const isExposed = !runOptions.shield && load.machineShare > FULL_MACHINE.share
   return Math.min(
-    Math.max(blocksWithin(CPU_SHARE_MAX), runOptions.shield ? withShield : 0),
+    Math.max(
+      blocksWithin(CPU_SHARE_MAX),
+      Math.min(LARGE_CHANGE.blocks, blocksWithin(CPU_SHARE_FOR_FOUR)),
+      runOptions.shield ? withShield : 0,
+    ),
     (MEMORY_SHARE_MAX * readAvailableBytes()) / load.bytes,
     isExposed ? FULL_MACHINE.blocks : Number.POSITIVE_INFINITY,
   )
@@ -80,26 +82,6 @@ function shieldedBlocksMax({ program }: Sides['builds']['base']): number {
   const { agent, library, other } = SHIELDED.blocks
   if (program.isOurs) return agent
   return program.isBuiltIn && !startsSlowly(program) ? library : other
-}
-
-/** Whether the machine has the CPU time and the memory for clusters of `nodes` members, given the load of the present ones. */
-export function carriesLarger(
-  { runOptions }: Sides,
-  { cores, bytes }: Load,
-  nodes: number,
-): boolean {
-  const growth = nodes / runOptions.nodes / (runOptions.isDuet ? 1 : SIDES.length)
-  return (
-    growth * cores <= CPU_SHARE_MAX * availableParallelism() &&
-    growth * bytes <= MEMORY_SHARE_MAX * readAvailableBytes()
-  )
-}
-
-/** The load that a block will have, according to what `run` measured. Without that, it is 0. */
-export function expectedLoad({ runOptions }: Sides, footprint: RunFootprint | undefined): Load {
-  const members = SIDES.length * runOptions.nodes
-  const { cores = 0, rssBytes = 0 } = footprint?.perMember ?? {}
-  return { cores: members * cores, bytes: members * rssBytes, packetsPerS: 0, machineShare: 0 }
 }
 
 /** The load that these runs have had. Undefined unless each has its CPU use and memory. */

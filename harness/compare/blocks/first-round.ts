@@ -17,9 +17,9 @@ import { SIDES } from '../../measurements/side-names.ts'
 import { writeStored } from '../../store/json-files.ts'
 import { BLOCKS_FILE } from '../../store/recorded-folders.ts'
 import { runFolders } from '../../store/store.ts'
-import { type AdmissionHooks, admitting } from './admission.ts'
+import { admitting } from './admission.ts'
 import type { WarmUpRun } from './block-set.ts'
-import { blocksAtOnceFor, expectedLoad, isOverloaded, loadOf, ROUND_SIZES } from './capacity.ts'
+import { blocksAtOnceFor, isOverloaded, loadOf, ROUND_SIZES } from './capacity.ts'
 import { levelCaches } from './level-caches.ts'
 import { type Choice, refit, type Tried } from './refit.ts'
 import { type MeasuredRound, measureRound, type Pairing, type Round, recordsOf } from './round.ts'
@@ -27,6 +27,7 @@ import { Shortages } from './shortage.ts'
 import {
   chooseSurroundings,
   type Fitting,
+  goalOf,
   mayOverlap,
   wantsShield,
   withFirstDuration,
@@ -36,14 +37,20 @@ import {
 const SHIELDED_CORES_MAX = 0.9
 
 /** `blocksMax` is the most blocks that the round may have. */
-export type FirstRoundRequest = Fitting &
-  AdmissionHooks & { readonly blocksMax: number; readonly footprint?: RunFootprint | undefined }
+export type FirstRoundRequest = Fitting & {
+  readonly blocksMax: number
+  readonly footprint?: RunFootprint | undefined
+  /** Whether a verdict may end the measurement before its planned blocks. */
+  readonly mayStop: boolean
+  /** Called when it is known how many blocks the round has. */
+  readonly announce?: (pairing: Pairing, blocks: number) => void
+}
 
 /** `pairing` has the options of the round that was kept, and of all later ones. */
 export type FirstRound = MeasuredRound & { readonly pairing: Pairing }
 
 /** `attempts` includes those that were repeated. */
-type Try = Tried & { readonly attempts: WarmUpRun[]; readonly beside: AsyncDisposable | undefined }
+type Try = Tried & { readonly attempts: WarmUpRun[] }
 
 /**
  * Updates `set` with the options and the size of later rounds, but does not add the round's blocks. An interrupted round has none,
@@ -74,13 +81,11 @@ export async function measureFirstRound(
     const next = refit(tried)
     if (next === undefined) {
       if (suspects.length > 0) set.warmUps = suspects
-      return kept(tried, hasFailed)
+      return kept(tried, request, hasFailed)
     }
-    await tried.beside?.[Symbol.asyncDispose]()
+    pairing.tracing?.forget()
     await setAside(pairing, hasFailed)
-    // The user did not ask for a larger cluster, so its failures are no evidence.
-    const isOfGuess = next.choice.runOptions.nodes < choice.runOptions.nodes
-    if (hasFailed && !isOfGuess) suspects.push(...attempts)
+    if (hasFailed) suspects.push(...attempts)
     context.observer.note(next.reason ?? 'Trying again with fewer clusters at once.')
     isSuspected = next.reason === undefined
     choice = next.choice
@@ -89,24 +94,29 @@ export async function measureFirstRound(
 
 /** What `run` has measured saves the rounds that would otherwise show it. */
 function firstChoice(draft: Pairing, { sizing, footprint }: FirstRoundRequest): Choice {
-  const load = expectedLoad(draft, footprint)
+  const clusterCores = draft.runOptions.nodes * (footprint?.perMember.cores ?? 0)
   const options = {
     ...draft.runOptions,
     ...(footprint?.timed && { timedChoice: footprint.timed }),
-    ...(isOverloaded(draft, load, 1) && { isDuet: undefined }),
+    ...(isOverloaded(draft, { cores: clusterCores }, SIDES.length) && { isDuet: undefined }),
   }
   return {
-    runOptions: withFirstDuration({ ...draft, runOptions: options }, sizing, footprint),
-    blocksMax: footprint
-      ? blocksAtOnceFor({ ...draft, runOptions: { ...options, shield: true } }, load)
-      : ROUND_SIZES[0],
-    mayShield: load.cores / SIDES.length < SHIELDED_CORES_MAX,
+    runOptions: withFirstDuration({ ...draft, runOptions: options }, sizing),
+    blocksMax: ROUND_SIZES[0],
+    mayShield: clusterCores < SHIELDED_CORES_MAX,
   }
 }
 
 /** After a failure, which a neighbour may have caused, later rounds are no larger. */
-function kept({ choice, pairing, round, load, metrics }: Tried, hasFailed: boolean): FirstRound {
-  const { runOptions, set } = pairing
+function kept(tried: Tried, { metrics }: Fitting, hasFailed: boolean): FirstRound {
+  const { choice, pairing, round, load } = tried
+  const { set } = pairing
+  // Rare probes have made the window longer, and the budget must allow for that.
+  const durationMs = Math.max(
+    pairing.runOptions.durationMs,
+    1000 * Math.floor(round.windowMs / 1000),
+  )
+  const runOptions = { ...pairing.runOptions, durationMs }
   const blocks = Math.min(
     choice.blocksMax,
     Math.max(hasFailed ? 1 : FIRST_LOOK, round.blocks.length),
@@ -114,7 +124,7 @@ function kept({ choice, pairing, round, load, metrics }: Tried, hasFailed: boole
   )
   if (blocks > 1) set.blocksAtOnce = blocks
   set.options = storedOptions(runOptions)
-  return { ...round, pairing }
+  return { ...round, pairing: { ...pairing, runOptions } }
 }
 
 async function tryRound(
@@ -123,7 +133,7 @@ async function tryRound(
   request: FirstRoundRequest,
   context: Context,
 ): Promise<Try> {
-  const { metrics, sizing } = request
+  const { metrics, mayStop, announce } = request
   await using resources = new AsyncDisposableStack()
   // A caller's own executor starts no processes, so nothing refuses their priority and they have no load to watch.
   const isReal = context.executor === undefined
@@ -134,7 +144,7 @@ async function tryRound(
   const pairing = { ...draft, runOptions }
   const overlaps = isReal && mayOverlap(runOptions, metrics)
   const to = overlaps ? Math.min(choice.blocksMax, request.blocksMax) : 1
-  const { watch, admits, admitted } = admitting(pairing, to, request, context.signal)
+  const { watch, admits, admitted } = admitting(pairing, to, announce, context.signal)
   const attempts: WarmUpRun[] = []
   const attempted: Round['attempted'] = (ofBlock) => {
     for (const { trial, record } of ofBlock) {
@@ -148,16 +158,17 @@ async function tryRound(
     }
   }
   const shortages = new Shortages(draft.set)
+  const goal = goalOf(runOptions, request, mayStop ? 'undecided' : 'fixed-count')
   const round = await measureRound(
     pairing,
-    { from: 0, to, durationMs: runOptions.durationMs, shortages, watch, admits, attempted },
+    { from: 0, to, goal, shortages, watch, admits, attempted },
     { ...context, executor: context.executor ?? resources.use(clusterExecutor()) },
   )
   // After an early interruption, no run has begun or ended.
   watch()
-  const { beside, machineShare } = await admitted
+  const { machineShare } = await admitted
   const load = loadOf(recordsOf(round), machineShare)
-  return { sizing, metrics, choice, pairing, round, load, attempts, beside }
+  return { choice, pairing, round, load, attempts }
 }
 
 /** Removes the runs that the folder has so far. With `keepsOutput`, what their members printed stays. */

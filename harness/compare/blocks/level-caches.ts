@@ -5,7 +5,7 @@
 import { isAbsolute, join } from 'node:path'
 import { reloadIntoCache } from '../../machine/files/page-cache.ts'
 import { isCompiledFile, isRegular } from '../../machine/files/read.ts'
-import type { Build } from '../../measurements/building/side.ts'
+import type { Build } from '../../measurements/sides/side.ts'
 
 type Located = Pick<Build, 'executed' | 'source'>
 

@@ -1,6 +1,7 @@
 /** Judges the finished blocks at a planned look: can further blocks still change the answer? */
 import { settle } from '../../../analysis/compare/judgement/comparison.ts'
 import { extraRowsOf } from '../../../analysis/compare/judgement/extra-rows.ts'
+import { REPLIES_ROW } from '../../../analysis/compare/judgement/replies.ts'
 import {
   hintsAtRegression,
   looksWorse,
@@ -23,6 +24,7 @@ type Look = {
   readonly hasRegression: boolean
   /** A row looks worse, or has a regression that a later round must confirm. */
   readonly hasSuspicion: boolean
+  readonly suspectsMoreThanMedian: boolean
 }
 
 export function lookAt(complete: readonly MeasuredBlock[], options: CompareOptions): Look {
@@ -35,22 +37,29 @@ export function lookAt(complete: readonly MeasuredBlock[], options: CompareOptio
   const regressed = timings.metrics.filter(({ verdict }) => verdict === 'regression')
   const isWorse = regressed.length > 0 || extraRows.some(({ verdict }) => verdict === 'regression')
   const [firstLook, nextLook] = options.sequential?.looks ?? []
-  const isFirstRound = complete.length === firstLook && nextLook !== undefined
+  const isFirstRound = complete.length <= (firstLook ?? 0) && nextLook !== undefined
   // A higher p99 gets its size and its cause from the row of slow probes, so it waits for that.
   const awaitsRow =
     extraRows.some(looksWorse) &&
     regressed.length > 0 &&
     regressed.every(({ metric }) => TAIL_METRICS.includes(metric))
+  const lostReplies = extraRows.some(
+    ({ id, verdict }) => id === REPLIES_ROW && verdict === 'regression',
+  )
   const hasRegression = isFirstRound
-    ? regressed.some((one) => !isNoisy(one, options))
+    ? lostReplies || regressed.some((one) => !isNoisy(one, options))
     : isWorse && !awaitsRow
-  const hasHint = timings.metrics.some((one) => one.role === 'primary' && hintsAtRegression(one))
+  const hints = timings.metrics.filter((one) => one.role === 'primary' && hintsAtRegression(one))
   const isTailOpen = !isWorse && mayHideRise(tailPairs(comparedRuns(complete)))
+  const hasExtraSuspect = isTailOpen || extraRows.some(looksWorse)
   return {
     timings,
     hasRegression,
-    hasSuspicion:
-      (isWorse && !hasRegression) || hasHint || isTailOpen || extraRows.some(looksWorse),
+    hasSuspicion: (isWorse && !hasRegression) || hints.length > 0 || hasExtraSuspect,
+    suspectsMoreThanMedian:
+      hasExtraSuspect ||
+      extraRows.some(({ verdict }) => verdict === 'regression') ||
+      [...regressed, ...hints].some(({ metric }) => metric !== 'rtt.p50'),
   }
 }
 

@@ -4,23 +4,23 @@ import { BLOCKS_MIN } from '../../../analysis/compare/metrics/judge.ts'
 import type { StageName } from '../../../analysis/compare/sections/checks.ts'
 import { STAGE_LOOKS } from '../../../analysis/compare/sections/judge-metrics.ts'
 import { formatDurationShort, plural } from '../../../analysis/formatting/format.ts'
+import { describeRevision } from '../../building/checkout/revision.ts'
 import { UserError } from '../../machine/errors.ts'
 import { isParallel, storedOptions, withWarmup } from '../../measurements/block-run-options.ts'
-import { announceNetwork } from '../../measurements/building/network-needs.ts'
-import { describeRevision } from '../../measurements/building/revision.ts'
-import { executedWith } from '../../measurements/building/side-settings.ts'
 import { Deadline } from '../../measurements/experiment/deadline.ts'
-import { type Context, expectedMs } from '../../measurements/experiment/engine.ts'
+import { type Context, expectedMs, SETUP_MS } from '../../measurements/experiment/engine.ts'
 import { roughly } from '../../measurements/experiment/progress.ts'
 import { pinConditions, storable } from '../../measurements/experiment/storage.ts'
 import { SIDES, type SideName } from '../../measurements/side-names.ts'
+import { announceNetwork } from '../../measurements/sides/network-needs.ts'
+import { executedWith } from '../../measurements/sides/side-settings.ts'
 import { writeStored } from '../../store/json-files.ts'
 import { BLOCKS_FILE } from '../../store/recorded-folders.ts'
 import { type BuiltSides, checkContracts, isSelfComparison } from '../build-sides.ts'
 import { DEFAULT_BLOCKS, type LaterStage, type Plan } from '../plan.ts'
 import { type BlockSet, type MeasuredBlocks, mayStopEarly, readBlocks } from './block-set.ts'
 import { blockTrials, type Sides } from './block-trials.ts'
-import { type FirstRoundRequest, measureFirstRound } from './first-round.ts'
+import { measureFirstRound } from './first-round.ts'
 import { type Pairing, recordsOf } from './round.ts'
 import { BlockRunner } from './run-blocks.ts'
 import { beforeSizing, keptFootprint, runsMsOf } from './sizing.ts'
@@ -28,12 +28,13 @@ import { measuringMs, planWithin } from './stopping.ts'
 
 /** The place of these blocks among the stages of their command. */
 export type Turn =
-  | (Pick<FirstRoundRequest, 'startBeside'> & {
+  | {
       readonly kind: 'first'
+      readonly tracing?: Pairing['tracing']
       /** The time that the command needs afterwards, such as for its untimed trials. Its deadline allows for that. */
       readonly laterMs: (sides: Sides) => number
       readonly lacksValgrind: boolean
-    })
+    }
   | { readonly kind: 'later'; readonly stage: LaterStage }
 
 export type Measured = MeasuredBlocks & {
@@ -56,12 +57,13 @@ export async function measureBlocks(plan: Plan, built: BuiltSides, turn: Turn): 
   const fitting = draft.runOptions.isSized && sizing && { sizing, metrics: criteria.primary ?? [] }
   const { sequential } = set
   const isTimeLimited = sequential !== undefined && stageOf(plan, turn) === undefined
-  const announce: FirstRoundRequest['announce'] = (...pace) => observer.note(describePlan(...pace))
+  const announce = (sides: Pairing, atOnce: number): void =>
+    observer.note(describePlan(sides, atOnce))
   const request = {
     blocksMax: isTimeLimited ? Number.POSITIVE_INFINITY : (sequential?.looks[0] ?? set.planned),
     announce,
     footprint: keptFootprint(draft),
-    startBeside: turn.kind === 'first' ? turn.startBeside : undefined,
+    mayStop: isTimeLimited && mayStopEarly(sequential),
   }
   const first =
     fitting && set.blocks.length === 0
@@ -80,7 +82,7 @@ export async function measureBlocks(plan: Plan, built: BuiltSides, turn: Turn): 
     )
   }
   if (first) await runner.takeFirst(first, isTimeLimited && firstRound > 0 ? replan : undefined)
-  else announce(pairing, blocksAtOnce, runner.roundMs)
+  else announce(pairing, blocksAtOnce)
   const { roundMs } = runner
   const deadline = deadlineFor(plan, turn, pairing, roundMs, builtAtMs)
   if (deadline && runner.needsMore)
@@ -121,7 +123,9 @@ async function openPairing(plan: Plan, built: BuiltSides, turn: Turn): Promise<P
     isUnexplained: !plan.explains || undefined,
   })
   await pinSides(plan, built)
-  return { id, set, folder, tracesDir: join(runOptions.tracesDir, set.id), builds, runOptions }
+  const tracesDir = join(runOptions.tracesDir, set.id)
+  const tracing = turn.kind === 'first' ? turn.tracing : undefined
+  return { id, set, folder, tracesDir, builds, runOptions, tracing }
 }
 
 function stageOf({ question }: Plan, turn: Turn): StageName | undefined {
@@ -214,10 +218,10 @@ function looksOf(
   return { planned: Math.max(...looks), sequential: { looks, budgetMs: limit.ms } }
 }
 
-function describePlan({ set, runOptions }: Pairing, blocksAtOnce: number, roundMs: number): string {
+function describePlan({ set, runOptions }: Pairing, blocksAtOnce: number): string {
   const { planned, blocks, seed, id, sequential } = set
   const [one, other] = SIDES.map((side) => describeRevision(set[side]))
-  const timeOf = (count: number): string => roughly(Math.ceil(count / blocksAtOnce) * roundMs)
+  const roundMs = runsMsOf(runOptions, runOptions.warmupMs + runOptions.durationMs + SETUP_MS)
   const runs = `two ${runOptions.isDuet ? 'simultaneous ' : ''}runs of ${formatDurationShort(runOptions.durationMs / 1000)}`
   const count = sequential ? 'blocks' : plural(planned, 'block')
   const parts = [
@@ -226,15 +230,13 @@ function describePlan({ set, runOptions }: Pairing, blocksAtOnce: number, roundM
     ...(isParallel(runOptions) ? ['in parallel'] : []),
     ...(blocks.length > 0 ? [`after ${blocks.length} stored ones`] : []),
   ]
-  // Most comparisons end at their first look, so its time says more than the number of planned blocks.
-  const nextLook = mayStopEarly(sequential) && sequential?.looks.find((at) => at > blocks.length)
-  const allTime =
-    sequential?.looks.length === 1 && runOptions.isSized
-      ? roughly(measuringMs(sequential.budgetMs, runOptions))
-      : timeOf(planned - blocks.length)
-  const timeLeft = nextLook
-    ? `A clear change shows in about ${timeOf(nextLook - blocks.length)}`
-    : `That takes about ${allTime}${isParallel(runOptions) ? ' if serial' : ''}`
+  const allMs =
+    sequential && runOptions.isSized
+      ? measuringMs(sequential.budgetMs, runOptions)
+      : Math.ceil((planned - blocks.length) / blocksAtOnce) * roundMs
+  const timeLeft = mayStopEarly(sequential)
+    ? 'It ends as soon as the answer is clear'
+    : `That takes about ${roughly(allMs)}${isParallel(runOptions) ? ' if serial' : ''}`
   const time = set.stopped ? 'No more are needed' : timeLeft
   const caveat =
     !sequential && planned < BLOCKS_MIN

@@ -82,10 +82,12 @@ function cellsOf({ id, of, unit }: Metric, blocks: readonly MeasuredBlock[]): st
   const ofGaps = blocks.map(({ gapFactors: gaps }) =>
     gaps && id === 'rtt.p50' ? gaps.candidate / gaps.base : 1,
   )
-  const change = before && after ? 100 * (after / before / geometricMean(ofGaps) - 1) : undefined
-  const text =
-    change === undefined ? ABSENT : `${change < 0 ? '−' : '+'}${Math.abs(change).toFixed(1)} %`
+  const text = before && after ? signedPercent(after / before / geometricMean(ofGaps) - 1) : ABSENT
   // CPU use is in seconds per second.
   const shownUnit = id === 'cpu.perAgent' ? 'share' : unit
   return [metricText(shownUnit, before), metricText(shownUnit, after), text]
+}
+
+export function signedPercent(change: number): string {
+  return `${change < 0 ? '−' : '+'}${Math.abs(100 * change).toFixed(1)} %`
 }

@@ -1,8 +1,11 @@
 /** Measures one round: the blocks that start together, measure in the same window, and share one network process. */
-import { sum } from 'simple-statistics'
+import { mean, sum } from 'simple-statistics'
+import { ALPHA } from '../../../analysis/compare/metrics/compare-metric.ts'
 import { gapFactors, type ProbedRun } from '../../../analysis/compare/metrics/probe-gaps.ts'
+import { LARGE_CHANGE } from '../../../analysis/compare/metrics/sequential.ts'
 import { plural } from '../../../analysis/formatting/format.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { pairedEffect } from '../../../analysis/statistics/effect.ts'
 import { isParallel } from '../../measurements/block-run-options.ts'
 import {
   type Context,
@@ -13,14 +16,17 @@ import {
 } from '../../measurements/experiment/engine.ts'
 import type { Executor } from '../../measurements/experiment/executors.ts'
 import { formingAsCpuAllows } from '../../measurements/experiment/forming.ts'
-import { roughly } from '../../measurements/experiment/progress.ts'
 import type { TrialResult } from '../../measurements/experiment/trial.ts'
 import { SIDES } from '../../measurements/side-names.ts'
 import type { RunProgress } from '../../run/run-options.ts'
+import { traceRound } from '../traced-trials/timed-round.ts'
+import { TRACING_ACTIVITY, type Tracing } from '../traced-trials/tracing.ts'
 import { type BlockSet, commandOf } from './block-set.ts'
 import { type BlockTrial, blockTrials, type Sides } from './block-trials.ts'
+import { signedPercent } from './round-row.ts'
 import type { Shortages } from './shortage.ts'
 import { runsMsOf } from './sizing.ts'
+import { RoundWatch, type WindowGoal } from './window.ts'
 
 /** Two sides, and where their blocks are stored. */
 export type Pairing = Sides & {
@@ -29,6 +35,8 @@ export type Pairing = Sides & {
   readonly tracesDir: string
   /** The id to pass to --resume. */
   readonly id: string
+  /** It gets the timed clusters after their window, until it has read enough of them. */
+  readonly tracing?: Tracing | undefined
 }
 
 /** The two runs of one block. */
@@ -38,7 +46,10 @@ export type BlockResults = readonly TrialResult<BlockTrial>[]
 export type Round = Pick<Plan<BlockTrial>, 'admits' | 'attempted' | 'watch'> & {
   readonly from: number
   readonly to: number
-  readonly durationMs: number
+  /** Undefined if every run has the length of the options. */
+  readonly goal: WindowGoal | undefined
+  /** The logarithm of each earlier block's ratio of the median RTTs. */
+  readonly earlier?: readonly number[]
   readonly shortages: Shortages
   /** With `--jobs`, blocks end one by one. */
   readonly finished?: Plan<BlockTrial>['finished']
@@ -49,6 +60,7 @@ export type MeasuredRound = Pick<Round, 'shortages'> & {
   readonly blocks: readonly BlockResults[]
   /** By run id; see `probe-gaps.ts`. */
   readonly gapFactors: ReadonlyMap<string, number>
+  readonly windowMs: number
   /** The time for starting and stopping. */
   readonly overheadMs: number
 }
@@ -58,12 +70,16 @@ export async function measureRound(
   round: Round,
   context: Context & { readonly executor: Executor },
 ): Promise<MeasuredRound> {
-  const { set, folder, tracesDir, runOptions, builds } = pairing
-  const { from, to, durationMs, shortages } = round
+  const { set, folder, tracesDir, runOptions } = pairing
+  const { from, to, goal, shortages } = round
   const startedAtMs = performance.now()
   const overlaps = !isParallel(runOptions) && to - from > 1
-  const sides = { builds, runOptions: { ...runOptions, durationMs } }
-  const groups = blockTrials(sides, to, set.seed).slice(from)
+  // Sides that take turns are traced later, when it is known what to look for.
+  const tracing = runOptions.isDuet && pairing.tracing?.needsClusters ? pairing.tracing : undefined
+  const watch = new RoundWatch(round.earlier ?? [])
+  await using traced = tracing && (await traceRound(tracing, pairing, watch, context))
+  const groups = blockTrials(pairing, to, set.seed, traced?.launches).slice(from)
+  const tracedBeforeMs = tracing?.spentMs ?? 0
   const blocks: BlockResults[] = []
   const probed = new Map<string, ProbedRun>()
   const plan: Plan<BlockTrial> = {
@@ -75,7 +91,10 @@ export async function measureRound(
     reuses: true,
     neverGivesUp: true,
     admits: round.admits,
-    watch: round.watch,
+    watch(members) {
+      round.watch?.(members)
+      traced?.watch(members)
+    },
     attempted(attempts) {
       shortages.take(attempts)
       round.attempted?.(attempts)
@@ -86,10 +105,17 @@ export async function measureRound(
         commandOf(set),
         shortages.accepts(attempt.record) ? ['short-of-cpu'] : [],
       ),
-    ...(!isParallel(runOptions) && { status: statusOf }),
-    ...(overlaps && {
-      probed: ({ arm, block }, id, probes) => void probed.set(id, { side: arm, block, probes }),
-    }),
+    ...(!isParallel(runOptions) && { status: (running) => statusOf(running, watch, tracing) }),
+    observe(trial, { name, partner }) {
+      const { arm: side, block } = trial
+      return {
+        ...traced?.observerOf(trial, { name, partner }),
+        ...(overlaps && { probed: (probes) => void probed.set(name, { side, block, probes }) }),
+        ...(goal && {
+          timing: (window) => watch.time({ trial, window }, partner?.neighbourhood ?? window, goal),
+        }),
+      }
+    },
     finished(results, position) {
       blocks.push(results)
       return round.finished?.(results, position)
@@ -101,11 +127,18 @@ export async function measureRound(
     executor: overlaps ? formingAsCpuAllows(executor, SIDES.length) : executor,
   })
   const factors = gapFactors([...probed.values()])
+  const timedMs = recordsOf({ blocks }).map(({ durationS }) => 1000 * durationS)
+  const windowMs = goal && timedMs.length > 0 ? mean(timedMs) : runOptions.durationMs
+  const tracedMs = (tracing?.spentMs ?? 0) - tracedBeforeMs
   return {
     shortages,
     blocks,
     gapFactors: new Map([...probed].map(([id, run]) => [id, factors.get(run) ?? 1])),
-    overheadMs: Math.max(0, performance.now() - startedAtMs - runsMsOf(runOptions, durationMs)),
+    windowMs,
+    overheadMs: Math.max(
+      0,
+      performance.now() - startedAtMs - tracedMs - runsMsOf(runOptions, windowMs),
+    ),
   }
 }
 
@@ -116,17 +149,24 @@ export function recordsOf({ blocks }: Pick<MeasuredRound, 'blocks'>): RunRecord[
 }
 
 /** The clusters wait for each other, so the earliest phase among them describes all. */
-function statusOf(running: Running<BlockTrial>): string {
+function statusOf(running: Running<BlockTrial>, watch: RoundWatch, tracing?: Tracing): string {
   const states = [...running.values()]
-  const inPhase = (phase: RunProgress['phase']): RunProgress | undefined =>
-    states.find((state) => state.phase === phase)
-  const durationMs = [...running.keys()][0]?.options.durationMs ?? 0
-  const next = `then ${roughly(durationMs)} of timing`
+  const isIn = (phase: RunProgress['phase']): boolean => states.some((one) => one.phase === phase)
   const members = plural(sum(states.map(({ agents }) => agents)), 'member')
-  if (inPhase('starting')) return `Starting ${members}; ${next}.`
-  if (inPhase('converging')) return `Waiting for ${members} to find each other; ${next}.`
-  if (inPhase('warming-up')) return `Warming up ${members}; ${next}.`
-  const leftMs = durationMs - (inPhase('measuring')?.elapsedMs ?? durationMs)
-  if (leftMs <= 0) return 'Collecting the results.'
-  return `Timing ${members}; ${roughly(Math.max(1000, leftMs))} left.`
+  const soFar = changeText(watch.logRatios)
+  if (isIn('starting')) return `Starting ${members}${soFar}.`
+  if (isIn('converging')) return `Waiting for ${members} to find each other${soFar}.`
+  if (isIn('warming-up')) return `Warming up ${members}${soFar}.`
+  if (isIn('measuring')) return `Timing ${members}${soFar}.`
+  return `${tracing?.isReading ? TRACING_ACTIVITY : 'Collecting the results'}${soFar}.`
+}
+
+/** Gives no verdict, because stopping manually at a favourable interim result would produce false positives. */
+function changeText(logRatios: readonly number[]): string {
+  if (logRatios.length < LARGE_CHANGE.blocks) return ''
+  const { estimate = 0, interval } = pairedEffect(logRatios, ALPHA, 0) ?? {}
+  const [change, low, high] = [estimate, ...(interval ?? [])].map((one) =>
+    signedPercent(Math.expm1(one)),
+  )
+  return `; RTT p50 so far ${change} (${low} to ${high})`
 }

@@ -1,15 +1,14 @@
 /** Measures the blocks of a comparison or of one step of a bisection in rounds, saves them, and stops at a verdict. */
 
 import { BLOCKS_MIN } from '../../../analysis/compare/metrics/judge.ts'
-import { FIRST_LOOK } from '../../../analysis/compare/metrics/sequential.ts'
 import { isSuspected } from '../../../analysis/judgement/failures/failed-runs.ts'
 import { neverStarts } from '../../../analysis/judgement/failures/run-failures.ts'
 import { findingOf } from '../../../analysis/judgement/findings/assess-run.ts'
 import { isFailedRun } from '../../../analysis/judgement/findings/invalid-runs.ts'
 import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
+import { UnmeasurableError } from '../../building/checkout/build-checkout.ts'
 import { UserError } from '../../machine/errors.ts'
 import { isParallel } from '../../measurements/block-run-options.ts'
-import { UnmeasurableError } from '../../measurements/building/build-checkout.ts'
 import { type Context, SETUP_MS } from '../../measurements/experiment/engine.ts'
 import { clusterExecutor, type Executor } from '../../measurements/experiment/executors.ts'
 import type { Position } from '../../measurements/experiment/progress.ts'
@@ -37,13 +36,13 @@ import {
 } from './round.ts'
 import { roundRow } from './round-row.ts'
 import { Shortages } from './shortage.ts'
-import { type Fitting, nextDurationMs, runsMsOf } from './sizing.ts'
+import { type Fitting, goalOf, runsMsOf } from './sizing.ts'
 import {
-  DEFAULT_BLOCKS_MIN,
   measuringMs,
   nextRoundSize,
   reasonToStop,
   shouldAbandon,
+  stateOfTiming,
 } from './stopping.ts'
 
 export type RunnerOptions = {
@@ -68,8 +67,9 @@ export class BlockRunner {
   /** The index of the next block. */
   #next = 0
   #blocksAtOnce: number
-  #durationMs: number
   #overheadMs: number
+  /** A side does not start, so nothing can be timed. */
+  #isStartOnly = false
   #startedAtMs = performance.now()
   /** What this runner has measured itself. */
   readonly #measured = { rounds: 0, blocks: 0 }
@@ -84,7 +84,6 @@ export class BlockRunner {
     this.#shortages = new Shortages(pairing.set)
     this.#storedCount = pairing.set.blocks.length
     this.#blocksAtOnce = pairing.set.blocksAtOnce ?? 1
-    this.#durationMs = pairing.runOptions.durationMs
     this.#overheadMs = runsMsOf(pairing.runOptions, pairing.runOptions.warmupMs + SETUP_MS)
     delete pairing.set.abandoned
   }
@@ -102,21 +101,22 @@ export class BlockRunner {
   /** The expected time of the next round. A start that had to wait for gossip or for a CPU would overrate it many times. */
   get roundMs(): number {
     const { runOptions } = this.#pairing
-    const runsMs = runsMsOf(runOptions, this.#durationMs)
+    const runsMs = runsMsOf(runOptions, runOptions.durationMs)
     return runsMs + Math.min(this.#overheadMs, runOptions.warmupMs + runsMs)
   }
 
   /** The time of the last round without a repeat, however long its start took. */
   get lastRoundMs(): number {
-    return runsMsOf(this.#pairing.runOptions, this.#durationMs) + this.#overheadMs
+    const { runOptions } = this.#pairing
+    return runsMsOf(runOptions, runOptions.durationMs) + this.#overheadMs
   }
 
   /** Saves and judges the round that `measureFirstRound` has kept. `replan` is called in between, when `roundMs` is known. */
   async takeFirst(round: MeasuredRound, replan = (): void => {}): Promise<void> {
-    this.#startedAtMs -= round.overheadMs + runsMsOf(this.#pairing.runOptions, this.#durationMs)
+    this.#startedAtMs -= round.overheadMs + runsMsOf(this.#pairing.runOptions, round.windowMs)
     this.#next = round.blocks.length
     this.#shortages = round.shortages
-    this.#learnLength(round)
+    this.#learnPace(round)
     replan()
     await this.#take(round, this.#pairing.set.planned)
   }
@@ -163,13 +163,21 @@ export class BlockRunner {
     planned: number,
     context: Context & { executor: Executor },
   ): Promise<void> {
-    const round = { from: this.#next, to, durationMs: this.#durationMs, shortages: this.#shortages }
+    const { runOptions } = this.#pairing
+    const blocks = (await readBlocks(this.#pairing)).blocks.filter(isComplete)
+    const { fitting, isSettled } = this.#options
+    const state = stateOfTiming(this.#pairing.set, blocks, isSettled !== undefined)
+    const goal = this.#isStartOnly ? undefined : fitting && goalOf(runOptions, fitting, state)
+    const earlier = logRatiosOf(blocks)
+    const round = { from: this.#next, to, goal, earlier, shortages: this.#shortages }
+    const durationMs = this.#isStartOnly ? START_ONLY_MS : runOptions.durationMs
+    const pairing = { ...this.#pairing, runOptions: { ...runOptions, durationMs } }
     this.#next = to
-    if (!isParallel(this.#pairing.runOptions))
-      return await this.#take(await measureRound(this.#pairing, round, context), planned)
+    if (!isParallel(runOptions))
+      return await this.#take(await measureRound(pairing, round, context), planned)
     const finished = async (block: BlockResults, { leftMs }: Position): Promise<undefined> =>
       void (await this.#take(
-        { ...round, blocks: [block], gapFactors: new Map(), overheadMs: 0 },
+        { ...round, blocks: [block], gapFactors: new Map(), windowMs: 0, overheadMs: 0 },
         planned,
         leftMs,
       ))
@@ -190,7 +198,7 @@ export class BlockRunner {
     if (fresh.length > 0) {
       this.#measured.rounds++
       this.#measured.blocks += fresh.length
-      this.#learnLength(round)
+      this.#learnPace(round)
     }
     // A run that had to be repeated may have suffered from the others.
     if (fresh.flat().some(({ rejected }) => rejected.length > 0))
@@ -202,22 +210,14 @@ export class BlockRunner {
     this.#show(blocks, planned, expectedMs)
   }
 
-  #learnLength(round: MeasuredRound): void {
-    const { fitting } = this.#options
+  #learnPace(round: MeasuredRound): void {
     const runs = round.blocks.flat()
-    const records = recordsOf(round)
     // A repeat's time is no part of a usual round.
     if (runs.every(({ rejected }) => rejected.length === 0)) this.#overheadMs = round.overheadMs
-    if (!fitting?.sizing.includes('durationMs')) return
-    const hasNotStarted = runs.some(({ record }) => record && findingOf(record, 'not-formed'))
-    const { runOptions, set } = this.#pairing
-    // The time of the first look has been announced, and the blocks of a slow subject already fill the budget.
-    const keepsLength = this.#next < FIRST_LOOK || set.planned <= DEFAULT_BLOCKS_MIN
-    const longestMs = keepsLength ? runOptions.durationMs : undefined
-    this.#durationMs =
-      records.length === 0 && hasNotStarted
-        ? START_ONLY_MS
-        : nextDurationMs(runOptions, records, this.#overheadMs, fitting.metrics, longestMs)
+    this.#isStartOnly =
+      this.#options.fitting?.sizing.includes('durationMs') === true &&
+      recordsOf(round).length === 0 &&
+      runs.some(({ record }) => record && findingOf(record, 'not-formed'))
   }
 
   #show(blocks: readonly MeasuredBlock[], planned: number, expectedMs: number | undefined): void {
@@ -282,6 +282,12 @@ export class BlockRunner {
     const text = `The runs have no RTT${judgesCpu ? ', so their CPU use is judged' : ''}.`
     this.#context.observer.note({ text, tone: 'attention' })
   }
+}
+
+function logRatiosOf(blocks: readonly MeasuredBlock[]): number[] {
+  return blocks.flatMap(({ base, candidate }) =>
+    base?.rtt?.p50 && candidate?.rtt?.p50 ? Math.log(candidate.rtt.p50 / base.rtt.p50) : [],
+  )
 }
 
 /** If nothing has started, alone or in a cluster, the command is probably wrong, and each block would wait for the same timeout. */

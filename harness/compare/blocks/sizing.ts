@@ -1,15 +1,12 @@
 /**
- * Fits the runs of a steady-state comparison to its subjects: fast probes, both sides at once, and long enough. Options that the user
- * set are never changed. `first-round.ts` corrects the choices that the first round proves wrong.
+ * Fits the runs of a steady-state comparison to its subjects: fast probes, and both sides at once. Options that the user set are
+ * never changed. `first-round.ts` corrects the choices that the first round proves wrong, and `window.ts` ends each round.
  */
 
 import { getPriority } from 'node:os'
-import { mean, median } from 'simple-statistics'
-import { BETWEEN_STARTS, medianErrorOf } from '../../../analysis/compare/metrics/block-weights.ts'
-import { PAIRS_MIN } from '../../../analysis/metrics/inference/inferred-cycle.ts'
 import { samplesFor } from '../../../analysis/metrics/undecidable.ts'
 import type { RunFootprint } from '../../../analysis/records/run-footprint.ts'
-import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { clamp } from '../../../analysis/statistics/clamp.ts'
 import { busySettings } from '../../capture/target/target-or-cluster.ts'
 import { takesProbeInterval } from '../../cluster/processes/cluster-options.ts'
 import { mustTakeTurns } from '../../cluster/recipe/choose-network.ts'
@@ -17,29 +14,23 @@ import { readKept } from '../../cluster/recipe/kept-recipes.ts'
 import { findCpuQuota, isWithinQuota, usableCores } from '../../machine/cpu-quota.ts'
 import { readText } from '../../machine/process-info.ts'
 import type { BlockRunOptions, Sizing } from '../../measurements/block-run-options.ts'
-import { settingsOfSide } from '../../measurements/building/side-settings.ts'
 import type { Values } from '../../measurements/experiment/storage.ts'
 import { SIDES } from '../../measurements/side-names.ts'
+import { settingsOfSide } from '../../measurements/sides/side-settings.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
 import type { Sides } from './block-trials.ts'
+import type { WindowGoal } from './window.ts'
 
 /** At this interval, four members collect enough samples for a p99 in five seconds. */
 const PROBE_INTERVAL_MS = 50
 const WARMUP_MS = 1000
-/** At the first length, four members that probe every 100 ms have a p99. The longest leaves the default budget several rounds. */
-export const DURATION_MS = { min: 5000, first: 10_000, max: 30_000 }
+/** At the usual length, four members that probe every 100 ms have a p99. */
+const DURATION_MS = { min: 5000, usual: 10_000 }
 /** A run's count of samples varies by a few percent. A metric that the user named must never be missing. */
 const SAMPLES_SPARE = { forP99: 1.05, forNamed: 1.25 }
-/** With fewer probes, a run may have no RTT, because they cannot be told from other messages. */
-const PROBES_MIN = 3 * PAIRS_MIN
-/**
- * A p50 needs six samples. If ten are expected, one run in 15 has fewer even if the probes come at random. Runs that take turns cost
- * twice the time, and make do with eight. Either may exceed `DURATION_MS.max`, up to the time for which the inference keeps its messages.
- */
-const FOR_MEDIAN = { samples: 10, samplesInTurns: 8, msMax: 110_000 }
-/** A verdict waits for the end of its round. Runs of this share of the best length need at most 5 % more time for the same precision. */
-const SHARE_OF_BEST = 2 / 3
+/** The error of a run's median is then about as large as the scatter between starts, which only fresh clusters reduce. */
+const SAMPLES_FOR_MEDIAN = 100
 /** The two processes of the background traffic use a tenth of a core, which must stay within a quarter of a CPU quota. */
 const CORES_FOR_TRAFFIC = 0.4
 
@@ -47,6 +38,8 @@ export type Fitting = {
   readonly sizing: Sizing
   /** The metrics that the user named. Each run must give enough samples for them. */
   readonly metrics: readonly string[]
+  /** Nothing but the median RTT will be judged. */
+  readonly ignoresTail?: boolean
 }
 
 /** What `chooseSurroundings` and the first round choose, besides the options of `Sizing`. */
@@ -98,46 +91,51 @@ export function beforeSizing(
     isSized: true,
     ...(preferred !== undefined && { protocol: chooseSettings(swimbench, fastSettings).protocol }),
     ...(options.isDefaultWarmup === true && { warmupMs: WARMUP_MS }),
-    ...(sizing.includes('durationMs') && { durationMs: DURATION_MS.first }),
+    ...(sizing.includes('durationMs') && { durationMs: DURATION_MS.usual }),
     ...(sizing.includes('bareRtt') && { bareRtt: false }),
     ...(sizing.includes('isDuet') && { isDuet: true }),
   }
 }
 
-/**
- * The rate of samples is known before the first round where we set the probe interval, or where `run` has measured it. The round
- * then lasts for a p99 if that is quick, and in any case for a p50.
- */
-export function withFirstDuration(
-  { builds, runOptions }: Sides,
-  sizing: Sizing,
-  footprint?: RunFootprint,
-): BlockRunOptions {
+/** Where we set the probe interval, a p99 may need less than the usual length. */
+export function withFirstDuration({ builds, runOptions }: Sides, sizing: Sizing): BlockRunOptions {
   const { nodes, protocol, updates, peers } = runOptions
   const sides = SIDES.map((side) => settingsOfSide(builds, side, protocol))
   const isRateKnown = sides.every(takesProbeInterval) && !updates && !peers
-  if (!sizing.includes('durationMs')) return runOptions
-  if (!isRateKnown) {
-    const neededMs = durationForMedian(runOptions, nodes * (footprint?.perMember.samplesPerS ?? 0))
-    return { ...runOptions, durationMs: Math.max(runOptions.durationMs, neededMs) }
-  }
+  if (!sizing.includes('durationMs') || !isRateKnown) return runOptions
   const intervalMs = Math.max(...sides.map((side) => side.protocol.probeIntervalMs))
-  return { ...runOptions, durationMs: durationForP99((1000 * nodes) / intervalMs) }
+  const neededMs = (SAMPLES_SPARE.forP99 * samplesFor('rtt.p99') * intervalMs) / nodes
+  const durationMs = clamp(1000 * Math.ceil(neededMs / 1000), {
+    min: DURATION_MS.min,
+    max: DURATION_MS.usual,
+  })
+  return { ...runOptions, durationMs }
 }
 
-/** 0 without samples. */
-export function durationForMedian(
-  { isDuet }: Pick<BlockRunOptions, 'isDuet'>,
-  samplesPerS: number,
-): number {
-  if (samplesPerS === 0) return 0
-  const samples = isDuet ? FOR_MEDIAN.samples : FOR_MEDIAN.samplesInTurns
-  return Math.min(FOR_MEDIAN.msMax, 1000 * Math.round(samples / samplesPerS))
-}
+/**
+ * `undecided`: nothing has been judged yet. `suspect`: a row looks worse, which may take the tail or a leak to confirm. `median`: only
+ * the median is open, and its noise belongs to the start, so many short rounds decide it soonest. `fixed-count`: no verdict ends the blocks.
+ */
+export type TimingState = 'undecided' | 'suspect' | 'median' | 'fixed-count'
 
-function durationForP99(samplesPerS: number): number {
-  const neededMs = 1000 * Math.ceil((SAMPLES_SPARE.forP99 * samplesFor('rtt.p99')) / samplesPerS)
-  return Math.max(DURATION_MS.min, Math.min(DURATION_MS.first, neededMs))
+/** Undefined if the length is fixed. Under load it is, and a look would make agents deliver the telemetry that they have put off. */
+export function goalOf(
+  { durationMs, updates, peers, defersTelemetry }: BlockRunOptions,
+  { sizing, metrics, ignoresTail }: Fitting,
+  state: TimingState,
+): WindowGoal | undefined {
+  const hasOwnLength = !sizing.includes('durationMs') || updates || peers
+  if (hasOwnLength || (defersTelemetry && !asksForTail(metrics))) return undefined
+  const isAboutMedian = metrics.every((id) => id === 'rtt.p50')
+  const isShort = isAboutMedian && (state === 'median' || ignoresTail)
+  return {
+    usualMs: durationMs,
+    samplesNeeded: asksForTail(metrics)
+      ? SAMPLES_SPARE.forNamed * Math.max(...metrics.map(samplesFor))
+      : 0,
+    samplesEnough: isShort ? SAMPLES_FOR_MEDIAN : Number.POSITIVE_INFINITY,
+    leavesEarly: isAboutMedian && state === 'undecided',
+  }
 }
 
 /** Applies the options that were chosen for a stored measurement, in order to resume or reuse that measurement. */
@@ -151,7 +149,7 @@ export function asSizedBefore(
 }
 
 /** Members of overlapping blocks now and then wait for each other, which blurs the tail of the RTT but not its median. */
-export function asksForTail(metrics: readonly string[]): boolean {
+function asksForTail(metrics: readonly string[]): boolean {
   return metrics.some((id) => samplesFor(id) > samplesFor('rtt.p50'))
 }
 
@@ -199,57 +197,4 @@ export async function chooseSurroundings(
 export function wantsShield({ realtime, updates, peers, bareRtt }: BlockRunOptions): boolean {
   const isPlain = [realtime, updates, peers].every((option) => option === undefined) && !bareRtt
   return isPlain && !isWithinQuota() && getPriority() <= 0
-}
-
-/** RTT samples per second of the run that has the fewest. */
-export function sampleRateOf(records: readonly RunRecord[]): number {
-  const rates = records.map(({ rtt, durationS }) => (rtt?.count ?? 0) / (durationS || 1))
-  return rates.length === 0 ? 0 : Math.min(...rates)
-}
-
-/** The same for all runs that have an RTT together. Among runs with few samples, the fewest are a matter of chance. */
-export function meanSampleRateOf(records: readonly RunRecord[]): number {
-  const rates = records.flatMap(({ rtt, durationS }) => (rtt?.count ? rtt.count / durationS : []))
-  return rates.length === 0 ? 0 : mean(rates)
-}
-
-/** How long a run must be for the `metrics` that the user named. 0 if there are no samples. */
-export function durationForMetrics(
-  records: readonly RunRecord[],
-  metrics: readonly string[],
-): number {
-  const samples = SAMPLES_SPARE.forNamed * Math.max(0, ...metrics.map(samplesFor))
-  const samplesPerS = sampleRateOf(records)
-  return samplesPerS === 0 ? 0 : 1000 * Math.ceil(samples / samplesPerS)
-}
-
-/**
- * The length of the runs after `all`, whose round took `overheadMs` to start and stop.
- *
- * A block of T seconds has the variance b² + w²/T, where b is the scatter between starts and w the sampling error of one second. A
- * round takes S + T. Their product, the time to a given precision, is least at T = √S · w/b. So programs that probe slowly or start
- * slowly get longer runs, up to `longestMs`. The lengths do not depend on the difference between the sides, and so leave its test valid.
- */
-export function nextDurationMs(
-  options: BlockRunOptions,
-  all: readonly RunRecord[],
-  overheadMs: number,
-  metrics: readonly string[],
-  longestMs = DURATION_MS.max,
-): number {
-  const { durationMs, timedChoice } = options
-  const records = all.filter(({ rtt }) => rtt?.count)
-  const samplesPerS = sampleRateOf(records)
-  if (samplesPerS === 0) return durationMs
-  const errorOfSecond = median(
-    records.map((record) => (medianErrorOf(record) ?? 1) * Math.sqrt(2 * record.durationS)),
-  )
-  const bestS = (Math.sqrt(overheadMs / 1000) * errorOfSecond) / BETWEEN_STARTS
-  const wantedS = Math.max(SHARE_OF_BEST * bestS, timedChoice ? 0 : PROBES_MIN / samplesPerS)
-  return Math.max(
-    durationForP99(samplesPerS),
-    durationForMedian(options, meanSampleRateOf(records)),
-    Math.min(DURATION_MS.max, longestMs, 1000 * Math.round(wantedS)),
-    durationForMetrics(records, metrics),
-  )
 }

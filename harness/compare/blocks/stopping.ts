@@ -3,8 +3,13 @@
  * gate have a say, because any script can read the stored `verdict`. stopping.calibration.test.ts checks the error rates.
  */
 import { rttPreventedBy } from '../../../analysis/compare/judgement/without-rtt.ts'
-import { DEFAULT_MARGIN } from '../../../analysis/compare/metrics/judge.ts'
-import { FIRST_LOOK, sequentialDesign } from '../../../analysis/compare/metrics/sequential.ts'
+import { hasLargeChange } from '../../../analysis/compare/metrics/compare-sides.ts'
+import { BLOCKS_MIN, DEFAULT_MARGIN } from '../../../analysis/compare/metrics/judge.ts'
+import {
+  FIRST_LOOK,
+  LARGE_CHANGE,
+  sequentialDesign,
+} from '../../../analysis/compare/metrics/sequential.ts'
 import type { StageName } from '../../../analysis/compare/sections/checks.ts'
 import { judgeMetrics, seemsRegressed } from '../../../analysis/compare/sections/judge-metrics.ts'
 import { isStageDecided } from '../../../analysis/compare/sections/judge-sections.ts'
@@ -32,12 +37,12 @@ import {
   primaryMetrics,
 } from './block-set.ts'
 import { hintsAtGain, isDecided, lookAt, mayDecideWith, rulesOutWorse } from './look.ts'
-import { runsMsOf } from './sizing.ts'
+import { runsMsOf, type TimingState } from './sizing.ts'
 
 /** With the warm-up and the explanation, a comparison then takes about five minutes at most. */
 const DEFAULT_BUDGET_MS = 240_000
 /** The default budget is exceeded for slow subjects, which would otherwise never get a verdict. */
-export const DEFAULT_BLOCKS_MIN = FIRST_LOOK + 2
+const DEFAULT_BLOCKS_MIN = FIRST_LOOK + 2
 /** Allows for starting and stopping the members of a long run. */
 const SETUP_FACTOR = 1.5
 const BLOCKS_MAX = 1000
@@ -148,6 +153,11 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
   const blocksBeforeGivingUp = records.some(hasPrimaryMetric) ? ONE_SIDED_BLOCKS_MAX : 1
   if (complete.length >= blocksBeforeGivingUp && !isMeasured && !isSuspected(failures))
     return 'unmeasurable'
+  const isBeforeLooks = sequential.alpha !== undefined && complete.length < FIRST_LOOK
+  if (isBeforeLooks && complete.length >= LARGE_CHANGE.blocks) {
+    const look = lookAt(complete, lookOptions(set, primary))
+    if (look.timings.metrics.some(hasLargeChange) && isDecided(look, failures)) return 'decided'
+  }
   if (sequential.looks.includes(complete.length)) {
     // The changed code is not in the program, so no further block can measure it.
     if (missesChangedCode(set.executed?.base, set.executed?.candidate)) return 'decided'
@@ -166,6 +176,19 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
   const isBudgetSpent = elapsedMs + blockMs > (sequential.budgetMs ?? DEFAULT_BUDGET_MS)
   const hasEnough = sequential.budgetMs !== undefined || complete.length >= DEFAULT_BLOCKS_MIN
   return blocks.length >= set.planned || (isBudgetSpent && hasEnough) ? 'budget' : undefined
+}
+
+/** What the `complete` blocks leave open. A bisection has looks of its own. */
+export function stateOfTiming(
+  set: BlockSet,
+  complete: readonly MeasuredBlock[],
+  hasOwnLooks: boolean,
+): TimingState {
+  if (hasOwnLooks) return complete.length < BLOCKS_MIN ? 'undecided' : 'suspect'
+  if (set.sequential?.alpha === undefined || set.criteria?.stage) return 'fixed-count'
+  if (complete.length < FIRST_LOOK) return 'undecided'
+  const look = lookAt(complete, lookOptions(set, primaryMetrics(set, complete)))
+  return look.suspectsMoreThanMedian ? 'suspect' : 'median'
 }
 
 function lookOptions(set: BlockSet, primary: readonly string[]): CompareOptions {

@@ -46,6 +46,7 @@ import {
   lossesOf,
   noSamples,
   runCount,
+  statedBetter,
 } from './plain-samples.ts'
 import type { SampleSource } from './sample-source.ts'
 
@@ -355,7 +356,7 @@ function agreed({ base, candidate }: SeriesPair, sources: Sources): SeriesPair {
   }
 }
 
-/** A direction in an argument comes before that of a name or a unit, and that before the default for bare numbers. */
+/** A direction in an argument comes before that of a name or a unit. */
 function agreedDirection(
   pair: Readonly<Record<SideName, Series>>,
   sources: Sources,
@@ -363,7 +364,9 @@ function agreedDirection(
   const stating = SIDES.filter((side) => sources[side].better !== undefined)
   const named = SIDES.filter((side) => !isBare(pair[side]))
   const deciding = [stating, named].find(({ length }) => length > 0) ?? SIDES
-  const [better, opposite] = new Set(deciding.flatMap((side) => pair[side].better ?? []))
+  const [better, opposite] = new Set(
+    deciding.flatMap((side) => statedBetter(pair[side], sources[side]) ?? []),
+  )
   if (opposite === undefined) return better
   return refuse(
     `${better} is better for the samples of ${sources.base.label}, but ${opposite} for those of ${sources.candidate.label}`,

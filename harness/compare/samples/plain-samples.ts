@@ -3,7 +3,7 @@
  * file has several lists, each list is a run. In a single flat list, each number is the result of one run.
  */
 
-import { basename } from 'node:path'
+import { basename, parse } from 'node:path'
 import {
   haveMostlyFailed,
   pastFailureNotes,
@@ -27,8 +27,10 @@ import {
   withRepeatsNumbered,
 } from '../../../analysis/compare/samples/series.ts'
 import {
+  type Direction,
   isFiller,
   isRate,
+  meaningOf,
   rateUnitOf,
   timeUnit,
   type Unit,
@@ -84,7 +86,10 @@ export async function readPlainSamples(argument: string, by?: string): Promise<P
   const { label, files } = source
   const chosen =
     !source.isPattern && hasSeveral(files[0], source.name) ? undefined : chosenSeries(source)
-  const all = chosen ? [chosen] : everySeries(source)
+  const all = (chosen ? [chosen] : everySeries(source)).map((one) => ({
+    ...one,
+    better: statedBetter(one, source),
+  }))
   const losses = lossesOf(source, chosen ? undefined : all.filter(({ isMinor }) => !isMinor))
   const names = chosen ? [] : uniqueNames(all)
   const metrics = all.flatMap((series, index) => withMeasures(series, names[index], files[0].kind))
@@ -177,6 +182,14 @@ export function isBare({ name = '', unit, better }: Series): boolean {
   return isFiller(name) && unit === undefined && better === 'lower'
 }
 
+/** Undefined for numbers of which no unit, name or argument says what they are. Their own name or their file's may say that they are a cost. */
+export function statedBetter(series: Series, source: SampleSource): Direction | undefined {
+  if (!series.isDirectionAssumed || series.unit || source.better) return series.better
+  const names = [series.name, parse(source.pattern).name]
+  const isCost = (name = ''): boolean => !isFiller(name) && meaningOf(name).better === 'lower'
+  return names.some(isCost) ? 'lower' : undefined
+}
+
 /** All series of a source's only file. Here the argument's unit or direction only adds what a series does not say itself. */
 export function everySeries(source: SampleSource): Series[] {
   const all = source.files[0].all()
@@ -191,7 +204,8 @@ export function everySeries(source: SampleSource): Series[] {
     )
   }
   return all.map((series) => {
-    const isOpen = series.better === undefined || isBare(series)
+    const isOpen =
+      series.better === undefined || isBare(series) || (series.isDirectionAssumed && !series.unit)
     const takesUnit =
       !series.unit && source.unit !== undefined && source.unit !== '/s' && series.better === 'lower'
     return isOpen || takesUnit ? withStatedMeaning(series, source) : series

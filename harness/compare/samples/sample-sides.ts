@@ -13,7 +13,7 @@ import {
 import { measureId } from '../../../analysis/compare/samples/sample-runs.ts'
 import { quoted, RUNS_MAX, type Series } from '../../../analysis/compare/samples/series.ts'
 import { isFiller, isRate } from '../../../analysis/compare/samples/units.ts'
-import { firstFew, plural } from '../../../analysis/formatting/format.ts'
+import { firstFew, formatBytes, plural } from '../../../analysis/formatting/format.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
 import type { Side, SideFinding } from '../../../analysis/records/comparison.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
@@ -48,6 +48,8 @@ type PairedMetric = SeriesPair & Omit<SeriesMetric, 'own'>
 
 const NAMES_SHOWN = 8
 const LONG_NAME_CHARS = 40
+/** Above the rounding of Go's figures. */
+const WORK_CHANGE_MIN = 0.02
 
 const ONE_RECORDING: Finding = {
   code: 'numbers-as-runs',
@@ -69,6 +71,8 @@ export function sampleSides(given: Sources): SampleSides {
   const hidden = [...measure, ...warn].map((name) => quoted(name))
   const layout = layoutLine([...bases, ...candidates], mention)
   const peerNotes = pooledPeerNotes([...bases, ...candidates])
+  const missing = pairs.filter(({ base, candidate }) => base && !base.isMinor && !candidate)
+  const others = pairs.filter((pair) => !missing.includes(pair))
   const isRecording = paired.some(({ recorded }) => recorded)
   const describe = isRecording
     ? (one: Series) => `a recording of ${plural(runCount(one), 'value')}`
@@ -92,7 +96,7 @@ export function sampleSides(given: Sources): SampleSides {
       ...when(layout !== '', 'table-layout', layout, 'To divide the rows differently, use --by.'),
       ...warnings,
       ...(peerNotes.length > 0 ? peerNotes : poolingNotes(layoutsOf([...bases, ...candidates]))),
-      ...SIDES.flatMap((side) => unmatchedWarnings(pairs, side, sources[side].label)),
+      ...SIDES.flatMap((side) => unmatchedWarnings(others, side, sources[side].label)),
       ...(isRecording ? [ONE_RECORDING] : assumedRunWarnings(pairs, sources)),
       ...SIDES.flatMap((side) => losses[side].problems).map(
         (message): Finding => ({ code: 'unreadable-sample', message, advice: null }),
@@ -107,6 +111,8 @@ export function sampleSides(given: Sources): SampleSides {
         `Choose what to compare with --by, or with FILE#NAME. If ${hidden[0]} is a setting, call its column param_${hidden[0]}.`,
       ),
       ...SIDES.flatMap((side) => lossFindings(losses[side], side, seriesOf(pairs, side))),
+      ...pairs.flatMap(changedWork),
+      ...missingFindings(seriesOf(missing, 'base'), sources),
     ],
     metrics: [...metrics.values()],
     ...((isSuite || isRecording) && { primary: paired.filter(isPrimary).map(({ id }) => id) }),
@@ -253,6 +259,35 @@ function lossFindings(
     ),
   ]
   return side === 'base' ? findings : findings.map((one) => ({ ...one, isUnmeasured: true }))
+}
+
+/** Go derives MB/s from the time and the bytes that a benchmark declares, so their product shows whether an operation is the same work. */
+function changedWork({ base, candidate }: SeriesPair): SideFinding[] {
+  const [before = 0, after = 0] = [base, candidate].map((one) => {
+    const rate = one?.otherMeasures?.find(({ name }) => name === 'MB/s')?.lists[0] ?? []
+    const [seconds = [], [megabytes = 0]] = [one?.lists[0], rate]
+    // The rate has two decimals, so a lower one is too coarse.
+    return megabytes >= 1 && rate.length === seconds.length
+      ? megabytes * 1e6 * (seconds[0] ?? 0)
+      : 0
+  })
+  return when(
+    before > 0 && after > 0 && Math.abs(after / before - 1) > WORK_CHANGE_MIN,
+    'other-series',
+    `an operation of ${base?.name} has ${formatBytes(after)} instead of ${formatBytes(before)}, so its times measure different work`,
+    'Its row of MB/s compares the time for each byte. For a verdict, give both the same input.',
+  )
+}
+
+/** A benchmark that crashes often leaves no line, and looks like one that was removed. */
+function missingFindings(missing: readonly Series[], { base, candidate }: Sources): SideFinding[] {
+  const names = missing.map(({ name, listedAs }) => name ?? listedAs ?? 'a series')
+  return when(
+    names.length > 0,
+    'series-missing',
+    `${candidate.label} lacks ${firstFew(names, 2)}`,
+    `If it crashed, fix it. If it was removed or renamed, do the same in ${base.label}, or choose one series with FILE#NAME.`,
+  )
 }
 
 /** Names the series that only this side has, and such measures as `B/op` if only this side ran with -benchmem. */

@@ -1,4 +1,4 @@
-/** The instruments of an untimed trial. Each observes all members that run at once, with a result per member. */
+/** The instruments that attach to running members. Each observes all members that run at once, with a result per member. */
 
 import { isAbsolute, join } from 'node:path'
 import { parsePerfStat } from '../../../analysis/perf-stat/parse-perf-stat.ts'
@@ -14,7 +14,6 @@ import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
-import { nowNs } from '../../machine/now-ns.ts'
 import { readText, readThreads } from '../../machine/process-info.ts'
 import { perfAvailability } from '../../machine/tools/perf.ts'
 import { type Attachment, requireAvailable } from '../../machine/tools/tool.ts'
@@ -24,13 +23,13 @@ import type { Sampler } from '../../profiles/backend.ts'
 import { chooseProfiler } from '../../profiles/backends.ts'
 import { perf } from '../../profiles/perf/perf.ts'
 import { runtimeOf } from '../../profiles/process-runtime.ts'
-import { inProcess, samplesFileOf } from '../../profiles/python/in-process.ts'
+import { hasHook, inProcess } from '../../profiles/python/in-process.ts'
 import { pySpy } from '../../profiles/python/py-spy.ts'
 import { chooseFrequency } from '../../profiles/sampling-plan.ts'
 import { withSubjectAsOwn } from '../../profiles/symbols/own-code.ts'
 import { repositoryOwners } from '../../profiles/symbols/repository.ts'
 import { attachStraceCounts, strace } from '../../syscalls/tracers/strace.ts'
-import type { TrialMember } from './steady-cluster.ts'
+import type { TrialMember } from './held-cluster.ts'
 
 export type Watching = {
   readonly members: readonly TrialMember[]
@@ -41,7 +40,6 @@ export type Watching = {
 /** Returns an instrument's results for a member. Call it after the clusters have reported all their probe cycles. */
 export type Reading = (member: TrialMember) => MemberTrial
 
-const MEMORY_EVERY_MS = 250
 /** A member that fails on an interrupted call has exited this long after strace attached. */
 const EINTR_EXIT_MS = 500
 const HZ_MAX = 19_997
@@ -152,24 +150,6 @@ function unlessExited<T>(members: readonly TrialMember[], fallback: T): (error: 
   }
 }
 
-/** Anonymous memory leaves out mapped files, whose pages come and go with the page cache. */
-export async function sampleMemory({ members, durationMs, signal }: Watching): Promise<Reading> {
-  const series = new Map(members.map((member) => [member, [] as [number, number][]]))
-  const startNs = nowNs()
-  // The number of samples is fixed, so that a stall of the machine cannot leave too few to judge.
-  for (let taken = 0; taken * MEMORY_EVERY_MS < durationMs && !signal.aborted; taken++) {
-    const atS = (nowNs() - startNs) / 1e9
-    for (const [member, readings] of series) {
-      const status = member.pids().map((pid) => readText(`/proc/${pid}/status`))
-      const sizes = [...status.join('').matchAll(/^(?:RssAnon|RssShmem|VmSwap):\s+(\d+) kB$/gm)]
-      const kibibytes = sizes.reduce((sum, [, size]) => sum + Number(size), 0)
-      if (sizes.length > 0) readings.push([Number(atS.toFixed(3)), kibibytes * 1024])
-    }
-    await waitFor(MEMORY_EVERY_MS, signal)
-  }
-  return (member) => ({ memory: series.get(member) ?? [] })
-}
-
 export type Profiling = {
   /** The CPU use of a cluster, where 1 is one busy core. It gets about as many samples as one capture of `flamegraph`. */
   readonly cores: number
@@ -193,8 +173,8 @@ export async function chooseProfilers(
   const groupProfilers = [...Map.groupBy(members, ({ pid }) => runtimeOf(pid))].map(
     async ([runtime, group]): Promise<[readonly TrialMember[], Sampler]> => {
       if (runtime === 'jvm') return [group, await chooseProfiler(group[0]?.pid ?? 0, perf, note)]
-      const hasHook = runtime === 'python' && group.some((one) => one.pids().some(samplesFileOf))
-      return [group, hasHook ? inProcess : perf]
+      const isHooked = runtime === 'python' && group.some((one) => one.pids().some(hasHook))
+      return [group, isHooked ? inProcess : perf]
     },
   )
   return new Map(await Promise.all(groupProfilers))

@@ -21,26 +21,36 @@ import {
   type TraceOptions,
   traceRoundTrips,
 } from '../../profiles/round-trips/tracer.ts'
-import type { Session, Slowdown } from './session.ts'
-import type { SteadyCluster } from './steady-cluster.ts'
+import type { MeasuredProgram } from '../../run/run-options.ts'
+import type { HeldCluster } from './held-cluster.ts'
+import type { Reading, StackTable } from './instruments.ts'
+
+/** `cores` is the CPU use of one cluster. */
+type Session = {
+  readonly programs: readonly MeasuredProgram[]
+  readonly table: StackTable
+  readonly cores: number
+  readonly isWork?: boolean
+  readonly signal: AbortSignal
+}
 
 /** The recording ends when each cluster should have had the wanted number of additional slow probes. */
 const SLOW = { wanted: 12, ms: { min: 3000, max: 25_000 }, samples: 5, hz: { min: 499, max: 9973 } }
 /** For each cluster. That is enough to recognize the threads that usually answer, and the waits of idle ones. */
 const ORDINARY_PROBES = 40
-/** The recording ends when each cluster should have had the wanted number of probes, and the delay that number of samples. */
-const TYPICAL = { samples: 100, max: 1000, ms: { min: 1500, max: 15_000 }, share: 0.8 }
+/** The recording ends when a side should have had the wanted number of probes, and the delay that number of samples. */
+const TYPICAL = { samples: 200, max: 1000, ms: { min: 1500, max: 15_000 }, share: 0.8 }
 /** Without root, only some waits in a hundred get a sample, which shows their function. */
-const PROBES_FOR_WAIT = 80
-/** Work gets the probes of this time, within these numbers. Fewer than the most may not show which threads form a pool. */
-const FOR_WORK = { durationS: 4.5, probes: { min: 6, max: 18 } }
+const PROBES_MIN = { ofWork: 36, ofWait: 160 }
+/** perf takes seconds to unwind so many stacks. */
+const SAMPLES_MAX = 8000
 const SAMPLED_SHARE_MIN = 0.25
 const RECENT_MS = 4000
 /** Members that use this share of all cores would make the reading of their samples take minutes. */
 const BUSY_SHARE = 0.5
 
 export async function traceSlowProbes(
-  clusters: readonly SteadyCluster[],
+  clusters: readonly HeldCluster[],
   { change, delayS: knownDelayS, limitS }: Tail,
   session: Session,
 ): Promise<TracedProbes[]> {
@@ -61,7 +71,7 @@ export async function traceSlowProbes(
     durationMs: clamp(SLOW.wanted / change / perMs, SLOW.ms),
     frequencyHz: clamp(Math.round(SLOW.samples / delayS), SLOW.hz),
   })
-  return traced.map(({ count, trips }) => {
+  return traced.clusters.map(({ count, trips }) => {
     const stored = (isSlow: boolean): ProbeActivity[] =>
       trips
         .filter(({ fromNs }) => slowOnes.has(fromNs) === isSlow)
@@ -70,34 +80,52 @@ export async function traceSlowProbes(
   })
 }
 
-export function typicalProbesMs({ delayS, probesPerS, isWork }: Slowdown): number {
-  const least = isWork ? clamp(probesPerS * FOR_WORK.durationS, FOR_WORK.probes) : PROBES_FOR_WAIT
-  const wanted = Math.max(least, TYPICAL.samples / (delayS * FREQUENCY_HZ))
+/** `probesPerS` is the rate of one side's clusters together. */
+export function typicalProbesMs(delayS: number, probesPerS: number, isWork = false): number {
+  const wanted = Math.max(
+    isWork ? PROBES_MIN.ofWork : PROBES_MIN.ofWait,
+    TYPICAL.samples / (delayS * FREQUENCY_HZ),
+  )
   return clamp((1000 * wanted) / probesPerS, TYPICAL.ms)
 }
 
-/** The typical probes are returned as the `ordinary` ones. */
+/** The typical probes are returned as the `ordinary` ones. `work` has all samples of a member, if the profiler gives them. */
 export async function traceTypicalProbes(
-  clusters: readonly SteadyCluster[],
-  slowdown: Slowdown,
+  clusters: readonly HeldCluster[],
+  delayS: number,
+  durationMs: number,
   session: Session,
-): Promise<TracedProbes[]> {
+): Promise<{ readonly probes: TracedProbes[]; readonly work: Reading | undefined }> {
+  const { table, cores, isWork } = session
+  const readableHz = Math.ceil((1000 * SAMPLES_MAX) / (cores * clusters.length * durationMs))
   using excuses = new DisposableStack()
   for (const cluster of clusters) excuses.use(cluster.excuse())
   const traced = await trace(clusters.map(tracedOf), session, {
     choose: (trips) => nearestToMedian(trips.slice(-TYPICAL.max), lengthOf, TYPICAL.share),
-    durationMs: typicalProbesMs(slowdown),
+    durationMs,
+    workMs: durationMs,
+    ...(isWork && { hasWaits: false }),
+    frequencyHz: Math.min(FREQUENCY_HZ, readableHz),
   })
   // The waits of idle threads and the work of a rival last as long as the round trip, whatever holds it up.
   const isOwn = ({ activity }: StackTime): boolean => activity !== 'rival'
-  return traced.map(({ count, trips }) => ({
+  const probes = traced.clusters.map(({ count, trips }) => ({
     count,
     slow: [],
     ordinary: withSampledWaits(
       trips.filter(({ steps }) => steps.length > 0),
-      slowdown.delayS,
-    ).map(({ times }) => activityIn(times.filter(isOwn), session.table)),
+      delayS,
+    ).map(({ times }) => activityIn(times.filter(isOwn), table)),
   }))
+  const { ofMembers, unnamed } = traced
+  if (!ofMembers?.work.size || unnamed) return { probes, work: undefined }
+  const work: Reading = ({ pid, period }) => {
+    const samples = ofMembers.work
+      .get(pid)
+      ?.map((one) => table.entryOf(one.stack, one.samples, one.timeS))
+    return samples ? { cpu: { ...period(ofMembers.window), samples } } : {}
+  }
+  return { probes, work }
 }
 
 /**
@@ -116,10 +144,10 @@ export function withSampledWaits(
 
 async function trace(
   clusters: readonly TracedCluster[],
-  { sides, table: { withOwners }, signal, cores = 0 }: Session,
-  options: Pick<TraceOptions, 'choose' | 'durationMs' | 'frequencyHz'>,
-): Promise<Trace['clusters']> {
-  const program = Object.values(sides.builds).find((one) => !one.program.isOurs)?.program
+  { programs, table: { withOwners }, signal, cores }: Session,
+  options: Pick<TraceOptions, 'choose' | 'durationMs' | 'workMs' | 'frequencyHz' | 'hasWaits'>,
+): Promise<Trace> {
+  const program = programs.find(({ isOurs }) => !isOurs)
   const onSampled = (): void => {
     if (cores * clusters.length > BUSY_SHARE * availableParallelism())
       void confineToOneCore(clusters.flatMap(({ members }) => members.flatMap(({ pids }) => pids)))
@@ -130,21 +158,21 @@ async function trace(
   const hasStacks = traced.clusters.some(({ trips }) =>
     trips.some(({ times }) => times.some(({ stack }) => stack.length > 0)),
   )
-  if (unnamed === undefined || hasStacks) return traced.clusters
+  if (unnamed === undefined || hasStacks) return traced
   throw new UserError(unnamed.reason, { suggestion: unnamed.advice ?? undefined })
 }
 
-function tracedOf({ members, tripsIn }: SteadyCluster): TracedCluster {
+function tracedOf({ members, tripsIn }: HeldCluster): TracedCluster {
   const running = members.filter((member) => member.isAlive())
   return { members: running.map((member) => ({ ...member, pids: member.pids() })), tripsIn }
 }
 
-function recentTrips(clusters: readonly SteadyCluster[]): Promise<RoundTrip[][]> {
+function recentTrips(clusters: readonly HeldCluster[]): Promise<RoundTrip[][]> {
   const window = { fromNs: nowNs() - RECENT_MS * 1e6, toNs: nowNs() }
   return Promise.all(clusters.map((cluster) => cluster.tripsIn(window)))
 }
 
-function activityIn(times: readonly StackTime[], table: Session['table']): ProbeActivity {
+function activityIn(times: readonly StackTime[], table: StackTable): ProbeActivity {
   return times
     .filter(({ stack }) => stack.length > 0)
     .map(({ role, activity, stack, samples, timeS }) => ({

@@ -1,155 +1,154 @@
-/** Applies the instruments to the running clusters, in an order in which they do not disturb each other. */
+/** Applies the instruments to running clusters. Two that would disturb each other get different clusters, or take turns. */
 
+import type { TracedProbes } from '../../../analysis/records/explanation.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
+import type { Tail } from '../../../analysis/records/tail.ts'
+import { clamp } from '../../../analysis/statistics/clamp.ts'
 import { UserError } from '../../machine/errors.ts'
 import { allEnded, waitFor } from '../../machine/wait.ts'
 import { runtimeOf } from '../../profiles/process-runtime.ts'
 import { inProcess } from '../../profiles/python/in-process.ts'
-import { CpuMeter } from '../../profiles/sampling-plan.ts'
+import type { MeasuredProgram } from '../../run/run-options.ts'
+import type { HeldCluster } from './held-cluster.ts'
 import {
   chooseProfilers,
   countInstructions,
   countSyscalls,
   profile,
   type Reading,
-  sampleMemory,
+  type StackTable,
 } from './instruments.ts'
-import { traceSlowProbes, traceTypicalProbes } from './probe-activities.ts'
-import {
-  isForTail,
-  notComparedWarning,
-  type OpenQuestion,
-  REPEAT_ADVICE,
-  type Readings,
-  type Session,
-  type Watch,
-} from './session.ts'
-import type { SteadyCluster } from './steady-cluster.ts'
+import { traceSlowProbes, traceTypicalProbes, typicalProbesMs } from './probe-activities.ts'
 
-const WARM_UP_MS = { min: 2000, max: 5000 } as const
+/** What the timing leaves to be explained, besides changes that it cannot see. */
+export type Question = {
+  /** A regression in the slow probes. What the members do during those is then recorded, and no profile. */
+  readonly tail?: Tail | undefined
+  /** The rise of the median RTT. The profile then has the typical round trips too. */
+  readonly delayS?: number | undefined
+  /** The members' CPU use rose by about that delay, so it is no wait. */
+  readonly isWork?: boolean
+}
+
+export type Session = Question & {
+  readonly programs: readonly MeasuredProgram[]
+  readonly table: StackTable
+  readonly warnings: Finding[]
+  /** The CPU use of one cluster, where 1 is one busy core. */
+  readonly cores: number
+  /** The probes of one side's profiled clusters together. 0 if that is unknown. */
+  readonly probesPerS: number
+  readonly note: (text: string) => void
+  readonly signal: AbortSignal
+}
+
+/** `probes` is in the order of the profiled clusters. */
+export type Readings = {
+  readonly tools: readonly Reading[]
+  readonly probes?: readonly TracedProbes[] | undefined
+}
+
+export const REPEAT_ADVICE = 'To repeat the untimed trials, resume the measurement with --resume.'
+/** Each tool watches this many probe cycles of a side, within these times. */
+const WATCH = { cycles: 320, ms: { min: 3000, max: 7000 } }
 /** A profiler has stopped sampling this long after it was told to. */
 const PROFILER_STOP_MS = 300
-/** Of a cluster. In five seconds, each of four members then answers 50 probes. */
-const FREQUENT_PROBES_PER_S = 40
 
-export function memoryOf(
-  { phases, signal }: Session,
-  clusters: readonly SteadyCluster[],
-): Promise<Reading> {
-  const members = clusters.flatMap((cluster) => cluster.members)
-  return sampleMemory({ members, durationMs: phases.tracingMs + phases.profilingMs, signal })
-}
-
-export function warmUp({ sides, signal }: Session): Promise<void> {
-  const { warmupMs } = sides.runOptions
-  return waitFor(Math.min(WARM_UP_MS.max, Math.max(WARM_UP_MS.min, warmupMs)), signal)
-}
-
-/** After a warm-up, samples the memory of `sampled`. Once the question is known, it traces and profiles `watched`. */
-export async function readInstruments(
+/** `profiled` and `counted` are the same clusters, or have none in common. */
+export async function readClusters(
   session: Session,
-  { watched, sampled }: Watch,
+  profiled: readonly HeldCluster[],
+  counted: readonly HeldCluster[],
 ): Promise<Readings> {
-  const meter = new CpuMeter(watched.flatMap(({ members }) => members.flatMap((one) => one.pids())))
-  await warmUp(session)
-  const warmAtMs = performance.now()
-  const unwanted = new AbortController()
-  const signal = AbortSignal.any([session.signal, unwanted.signal])
-  const memory = memoryOf({ ...session, signal }, sampled)
-  try {
-    const question = await session.question
-    signal.throwIfAborted()
-    if (watched.every(({ members }) => members.length === 0)) return { tools: [] }
-    if (question.isMemoryOnly) return { memory: await memory, tools: [] }
-    session.cores ??= (meter.cores ?? 0) / watched.length
-    const tools = await readTools(session, watched, question, performance.now() - warmAtMs)
-    const probes = await readProbes(session, watched, question)
-    return { memory: isForTail(question) ? undefined : await memory, tools, probes }
-  } finally {
-    unwanted.abort()
+  const { tail, delayS, isWork, probesPerS, signal } = session
+  const usualMs = clamp((1000 * WATCH.cycles) / probesPerS, WATCH.ms)
+  const tripsMs = delayS ? typicalProbesMs(delayS, probesPerS, isWork) : undefined
+  const count = async (): Promise<Reading> => {
+    const members = counted.flatMap((cluster) => cluster.members)
+    const durationMs = Math.min(usualMs, tripsMs ?? usualMs)
+    const reading = countSyscalls({ members, durationMs, signal })
+    const calls = await readOrWarn(session, 'system calls', reading)
+    await Promise.all(counted.map((cluster) => cluster.settle(signal)))
+    return calls
   }
+  if (tail !== undefined) {
+    const tools = [await count()]
+    const probes = await traceSlowProbes(profiled, tail, session).catch((error: unknown) =>
+      warnOfInstrument(session, 'the stacks of slow probes', error),
+    )
+    return { tools, probes }
+  }
+  const sample = (onSampled?: () => void): Promise<Readings> =>
+    sampleWork(session, profiled, tripsMs ?? usualMs, onSampled)
+  let calls: Promise<Reading>
+  let work: Promise<Readings>
+  if (profiled !== counted) [calls, work] = [count(), sample()]
+  else if (hasJit(profiled)) {
+    // The compiler has this time to finish before the profile.
+    calls = count()
+    work = calls.then(() => sample())
+  } else {
+    // Reading the samples keeps a core busy, which does not change a count of system calls.
+    const sampling = Promise.withResolvers<void>()
+    work = sample(sampling.resolve).finally(sampling.resolve)
+    calls = sampling.promise.then(() => waitFor(PROFILER_STOP_MS, signal)).then(count)
+  }
+  await Promise.allSettled([calls, work])
+  const { tools, probes } = await work
+  return { tools: [await calls, ...tools], probes }
 }
 
-/** `warmMs` is the time since the warm-up. */
-async function readTools(
+function hasJit(clusters: readonly HeldCluster[]): boolean {
+  const members = clusters.flatMap((cluster) => cluster.members)
+  return members.some(({ pid }) => ['node', 'jvm'].includes(runtimeOf(pid)))
+}
+
+/** The functions, instructions and messages of the same members, none of which needs to stop them. */
+async function sampleWork(
   session: Session,
-  watched: readonly SteadyCluster[],
-  question: OpenQuestion,
-  warmMs: number,
-): Promise<Reading[]> {
-  const { phases, table, warnings, signal, observer, cores = 0 } = session
-  const { tracingMs, profilingMs } = phasesFor(question, phases)
-  const members = watched.flatMap((cluster) => cluster.members)
-  const readOrWarn = (what: string, reading: Promise<Reading>): Promise<Reading> =>
-    reading.catch((error: unknown) => {
-      warnOfInstrument(session, what, error)
-      return () => ({})
-    })
-  const during = (durationMs: number) => ({ members, durationMs, signal })
-  const trace = (): Promise<Reading> => readOrWarn('system calls', countSyscalls(during(tracingMs)))
-  if (isForTail(question)) {
-    // The first report marks the end of the warm-up for inferred cycles.
-    await Promise.all(watched.map((cluster) => cluster.report()))
-    return [await trace()]
+  clusters: readonly HeldCluster[],
+  durationMs: number,
+  onSampled: (() => void) | undefined,
+): Promise<Readings> {
+  const { delayS, table, cores, programs, warnings, note, signal } = session
+  const members = clusters.flatMap((cluster) => cluster.members)
+  const watching = { members, durationMs, signal }
+  const profilers = await chooseProfilers(members, note)
+  let probes: Readings['probes']
+  const sampleFunctions = async (): Promise<Reading> => {
+    const isOneRuntime = profilers.size === 1
+    if (delayS && isOneRuntime) {
+      // Without the typical round trips, a profile and the times of system calls still explain a slowdown.
+      const traced = await traceTypicalProbes(clusters, delayS, durationMs, session).catch(
+        (error: unknown) => {
+          if (signal.aborted || !(error instanceof UserError)) throw error
+        },
+      )
+      probes = traced?.probes
+      if (traced?.work) return traced.work
+    }
+    const isBuiltIn = programs.every((program) => program.isBuiltIn)
+    const profiling = { cores, isBuiltIn, table, warn: (one: Finding) => warnings.push(one) }
+    return await profile(watching, profilers, { ...profiling, ...(onSampled && { onSampled }) })
   }
-  const profilers = await chooseProfilers(members, (text) => observer.note(text))
-  const { isBuiltIn = false } = session.sides.builds.base.program
-  const profiling = { cores, isBuiltIn, table, warn: (one: Finding) => warnings.push(one) }
   // Python's hook would be counted with the program.
   const isHooked = [...profilers.values()].includes(inProcess)
-  const sample = (onSampled?: () => void): Promise<Reading[]> =>
-    allEnded([
-      readOrWarn(
-        'functions',
-        profile(during(profilingMs), profilers, { ...profiling, ...(onSampled && { onSampled }) }),
-      ),
-      ...(isHooked ? [] : [readOrWarn('instructions', countInstructions(during(profilingMs)))]),
-      ...watched.map((cluster) => countMessages(cluster, profilingMs, signal)),
-    ])
-  // A JIT compiler needs this time to finish, so the whole tracing phase passes even if no tracer is available.
-  const traceThenProfile = async (): Promise<Reading[]> => {
-    const [syscalls] = await Promise.all([trace(), waitFor(tracingMs, signal)])
-    return [syscalls, ...(await sample())]
-  }
-  // Reading the samples keeps a core busy, which does not change a count of system calls.
-  const profileThenTrace = async (): Promise<Reading[]> => {
-    const sampling = Promise.withResolvers<void>()
-    const readings = sample(sampling.resolve).finally(sampling.resolve)
-    const syscalls = sampling.promise.then(() => waitFor(PROFILER_STOP_MS, signal)).then(trace)
-    return (await allEnded([syscalls.then((reading) => [reading]), readings])).flat()
-  }
-  const hasJit =
-    members.some(({ pid }) => ['node', 'jvm'].includes(runtimeOf(pid))) ||
-    session.sides.runOptions.warmupMs > WARM_UP_MS.min
-  return await (hasJit && warmMs < tracingMs ? traceThenProfile() : profileThenTrace())
+  const tools = await allEnded([
+    readOrWarn(session, 'functions', sampleFunctions()),
+    ...(isHooked ? [] : [readOrWarn(session, 'instructions', countInstructions(watching))]),
+    ...clusters.map((cluster) => countMessages(cluster, durationMs, signal)),
+  ])
+  // The tracer of round trips has already waited for their cycles.
+  if (probes === undefined) await Promise.all(clusters.map((cluster) => cluster.settle(signal)))
+  return { tools, probes }
 }
 
-/** A slowdown that is worth tracing stands out in a shorter profile, if there are many probes. That pays for its round trips. */
-function phasesFor({ slowdown }: OpenQuestion, phases: Session['phases']): Session['phases'] {
-  if (slowdown === undefined || slowdown.probesPerS < FREQUENT_PROBES_PER_S) return phases
-  return { ...phases, profilingMs: phases.profilingMs / 2 }
-}
-
-async function readProbes(
-  session: Session,
-  watched: readonly SteadyCluster[],
-  question: OpenQuestion,
-): Promise<Readings['probes']> {
-  const { slowdown } = question
-  try {
-    if (isForTail(question)) return await traceSlowProbes(watched, question.tail, session)
-    return slowdown && (await traceTypicalProbes(watched, slowdown, session))
-  } catch (error) {
-    // Without the typical round trips, the profile and the times of system calls still explain a slowdown.
-    const isDispensable = !isForTail(question) && error instanceof UserError
-    if (!isDispensable || session.signal.aborted)
-      warnOfInstrument(session, 'the stacks of slow probes', error)
-    return undefined
-  }
+function readOrWarn(session: Session, what: string, reading: Promise<Reading>): Promise<Reading> {
+  return reading.catch((error: unknown) => warnOfInstrument(session, what, error) ?? (() => ({})))
 }
 
 /** Throws the error again unless it is that of a tool. */
-function warnOfInstrument({ warnings, signal }: Session, what: string, error: unknown): void {
+function warnOfInstrument({ warnings, signal }: Session, what: string, error: unknown): undefined {
   if (signal.aborted || !(error instanceof UserError)) throw error
   const { suggestion = '' } = error
   // Advice of several lines ends in a command, to which nothing may be added.
@@ -157,8 +156,12 @@ function warnOfInstrument({ warnings, signal }: Session, what: string, error: un
   warnings.push(notComparedWarning(what, error.message, advice))
 }
 
+export function notComparedWarning(what: string, reason: string, advice: string | null): Finding {
+  return { code: 'not-explained', message: `${what} were not compared: ${reason}`, advice }
+}
+
 async function countMessages(
-  cluster: SteadyCluster,
+  cluster: HeldCluster,
   durationMs: number,
   signal: AbortSignal,
 ): Promise<Reading> {

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { startCommand } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
 import { jsonObject } from '../../machine/json-object.ts'
-import { replayNodeFlags } from '../../measurements/building/build-agent.ts'
+import { replayNodeFlags } from '../../measurements/sides/build-agent.ts'
 import { WorkUndone } from '../measured-phase.ts'
 import { type Job, type Outcome, type Results, WARM_LINE } from './process/job.ts'
 

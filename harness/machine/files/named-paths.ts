@@ -8,7 +8,7 @@ import { commandWords } from '../command-words.ts'
  * for the file that was redirected to standard input.
  */
 export async function namedPaths(text: string): Promise<string[]> {
-  const spellings = [text, ...commandWords(text)]
+  const spellings = [text, ...wordsIfCommand(text)]
     .flatMap((word) => [word, word.slice(word.indexOf('=') + 1)])
     .flatMap((word) => [word, word.replace(/#[^#]*$/, '')])
     .map((word) => (word === '-' ? '/dev/stdin' : word))
@@ -18,6 +18,15 @@ export async function namedPaths(text: string): Promise<string[]> {
     else if (/[*?[{]/.test(spelling)) for await (const path of glob(spelling)) paths.push(path)
   }
   return paths
+}
+
+/** A file name or a label, such as `Ann's run.csv`, need not be a valid command. */
+function wordsIfCommand(text: string): string[] {
+  try {
+    return commandWords(text)
+  } catch {
+    return []
+  }
 }
 
 /** Whether both paths lead to one file or folder, also through symbolic or hard links. */

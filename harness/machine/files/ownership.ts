@@ -3,8 +3,10 @@
  * argument or another program costs nothing. The decision is about the real location: a symbolic link in one of our
  * folders does not make its target ours.
  */
+
 import { existsSync, lstatSync, readdirSync, realpathSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
+import { withAncestors } from './read.ts'
 import { userCache } from './user-cache.ts'
 
 /** The id of a run or measurement, as `newId` writes it. */
@@ -107,8 +109,4 @@ function realPath(path: string): string {
   } catch {
     return path
   }
-}
-
-function withAncestors(path: string): string[] {
-  return dirname(path) === path ? [path] : [path, ...withAncestors(dirname(path))]
 }

@@ -100,13 +100,16 @@ const NOT_A_REGULAR_FILE = 'it is not a regular file'
 
 /** The root of the git checkout that contains the folder. */
 export function checkoutAround(folder: string): string | undefined {
-  const path = resolve(folder)
-  if (existsSync(join(path, '.git'))) return path
-  return dirname(path) === path ? undefined : checkoutAround(dirname(path))
+  return withAncestors(resolve(folder)).find((path) => existsSync(join(path, '.git')))
 }
 
 /** Whether `path` is `folder` or is below it. Symbolic links are not followed. */
 export function isWithin(folder: string, path: string): boolean {
   const steps = relative(folder, path)
   return steps.split(sep)[0] !== '..' && !isAbsolute(steps)
+}
+
+/** The path and every folder above it, the nearest first. */
+export function withAncestors(path: string): string[] {
+  return dirname(path) === path ? [path] : [path, ...withAncestors(dirname(path))]
 }

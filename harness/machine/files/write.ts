@@ -11,7 +11,9 @@ import { systemCode, UserError } from '../errors.ts'
 import { failedToWrite, writeFailure } from './capture.ts'
 import { handOverAtExit } from './hand-over.ts'
 import { isOwnFolder, noteCreated, noteRemoved, UNFINISHED_PREFIX } from './ownership.ts'
-import { checkoutAround } from './read.ts'
+import { keepPrivate } from './private-cache.ts'
+import { checkoutAround, isWithin } from './read.ts'
+import { userCache } from './user-cache.ts'
 
 /** Writes `folder/name` completely or not at all. Content that comes in chunks is gzipped. */
 export async function writeWhole(
@@ -118,6 +120,7 @@ const OUTPUT_FOLDERS: ReadonlySet<string> = new Set(['results', 'traces'])
  */
 async function makeIgnoredFolder(path: string): Promise<void> {
   const firstCreated = await makeWithParents(path)
+  if (isWithin(userCache(), path)) keepPrivate(path)
   if (firstCreated === undefined) return
   noteCreated(firstCreated)
   if (path.split(sep).some((name) => OUTPUT_FOLDERS.has(name))) handOverAtExit(firstCreated)

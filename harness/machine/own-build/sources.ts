@@ -11,6 +11,9 @@ export type Sources = Readonly<Record<string, { readonly status: string; readonl
 export const SOURCES_FILE = 'sources.json'
 /** Has a folder for each build of a tree that differs from dist/. */
 export const REBUILT = 'dist/rebuilt'
+/** Small libraries that the build bundles, also into the bundles of commands, so that they add no files to load. */
+export const SMALL_LIBRARIES =
+  /^(?:@exodus\/bytes|damerau-levenshtein|fast-wrap-ansi|ipaddr\.js|shlex|strip-ansi|unbash)(?:\/|$)/
 
 const FOLDERS = ['agent', 'analysis', 'harness', 'packaging']
 const FILES = ['package.json', 'package-lock.json', 'tsconfig.json']

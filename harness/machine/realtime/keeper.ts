@@ -3,8 +3,8 @@
  *
  * A real-time thread that spins keeps every ordinary thread from its core, including the harness. The keeper therefore has a
  * higher priority than the members, and reads their CPU time five times a second. It is a process, so that it goes on while
- * the harness is suspended. It also watches the harness's main thread, which raises itself. The kernel's own limit would kill a
- * member, so it is only the last resort (`spin-limit.ts`).
+ * the harness is suspended. It also watches the harness's main thread, which raises itself. The kernel's own limit, RLIMIT_RTTIME,
+ * is not set: it could never be lifted again, and would kill a member that polls on purpose.
  *
  * Each line on stdin lists all processes that should have the priority, and is answered with `done`. The keeper lowers all of them
  * and exits when stdin closes, or after it has written a `Loss`.
@@ -23,7 +23,6 @@ import {
   unlessGone,
 } from '../process-info.ts'
 import { Allowance } from './allowance.ts'
-import { limitSpinning } from './spin-limit.ts'
 import { isRealtime, lowerThread, raiseThread, threadsOf, threadTimeS } from './threads.ts'
 
 export type Loss = 'refused' | 'too-busy'
@@ -63,9 +62,6 @@ class RaisedProcess {
   constructor(info: ProcessInfo) {
     this.#info = info
     this.#clockS = readCpuClockS(info.pid) ?? 0
-    // A program that has chosen real-time priority itself may poll on purpose.
-    const hasOwnPriority = threadsOf(info.pid).some((tid) => isRealtime(info.pid, tid))
-    if (isRunning(info) && !hasOwnPriority) limitSpinning(info.pid)
   }
 
   /** The folder has two links, and one for each thread. Counting those is much cheaper than listing it. */

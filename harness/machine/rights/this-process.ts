@@ -39,9 +39,9 @@ export function rootAdvice(machine: Machine = thisMachine()): string {
   return privilegedAdvice(machine, invocation())
 }
 
-/** Under sudo, the advice for members that have failed as the user. */
-export function rootMembersAdvice(): string {
-  return `If they need root, repeat the command${withSudo(invocation(), 'SWIMBENCH_AS_ROOT=1')}`
+/** Under sudo, the advice for a build or member that has failed as the user. */
+export function asRootAdvice(): string {
+  return `If it needs root, repeat the command${withSudo(invocation(), 'SWIMBENCH_AS_ROOT=1')}`
 }
 
 /** Makes the next call examine the machine again. */

@@ -1,8 +1,7 @@
 /** Decides whose program a child is under sudo, and gives the command line that makes it so. Without sudo, nothing changes. */
-import { AsyncLocalStorage } from 'node:async_hooks'
 import { capabilityArguments, SUDO_VARIABLE, type SudoUser } from './sudo-user.ts'
 
-/** The user's own code. It runs as the user, unless it has been found to need root. */
+/** The user's own code. It runs as the user, unless they ask for root. */
 export type Workload = 'member' | 'build'
 
 /** `user`: without any privilege. `root`: for a tool that insists on root's user id, or that uses root's credentials. */
@@ -14,32 +13,13 @@ export type Launch = {
   readonly isRoot: boolean
 }
 
-const needingRoot = new Set<Workload>()
-/** Set during an attempt as root, which must not affect a build or cluster that starts at the same time. */
-const attempt = new AsyncLocalStorage<Workload>()
-
-/** For a program that does less without root, or whose need for it is not detected. */
 export function isRootRequested(): boolean {
   return process.env['SWIMBENCH_AS_ROOT'] === '1'
 }
 
-export function needsRoot(workload: Workload): boolean {
-  return needingRoot.has(workload) || isRootRequested()
-}
-
-/** From now on, every such program runs as root, so that the two sides of a comparison stay alike. */
-export function noteNeedsRoot(workload: Workload): void {
-  needingRoot.add(workload)
-}
-
-export function attemptAsRoot<T>(workload: Workload, start: () => Promise<T>): Promise<T> {
-  return attempt.run(workload, start)
-}
-
 /** setpriv replaces itself with the program, so that keeps the process id. */
 export function launchAs(runsAs: RunsAs, user: SudoUser, words: readonly string[]): Launch {
-  const isRoot =
-    runsAs === 'root' || (runsAs !== 'user' && (needsRoot(runsAs) || attempt.getStore() === runsAs))
+  const isRoot = runsAs === 'root' || (runsAs !== 'user' && isRootRequested())
   // Root keeps the user's group, which is how `root-files.ts` recognizes its files.
   const identity = isRoot ? ['--reuid=0', '--groups=0'] : []
   const setpriv = [user.setpriv, ...identity, ...capabilityArguments('-', user), '--']

@@ -48,7 +48,7 @@ const LOST_RECORDS: Undivided = {
 }
 
 export class SwitchRecorder implements Disposable {
-  readonly log = new StretchLog()
+  readonly log: StretchLog
   /** Why the recording did not start, or has ended early. */
   failure: Undivided | undefined
   /** Why some members or periods are missing from `log`. */
@@ -66,8 +66,9 @@ export class SwitchRecorder implements Disposable {
   #readUntilNs = 0
 
   /** `members` gives the running ones, and is called at every reading. */
-  constructor(members: () => readonly RecordedMember[]) {
+  constructor(members: () => readonly RecordedMember[], log = new StretchLog()) {
     this.#members = members
+    this.log = log
   }
 
   async start(): Promise<void> {

@@ -3,14 +3,14 @@
  * into a buffer that perf reads, so the process is not stopped.
  */
 
-import { readdirSync, readlinkSync } from 'node:fs'
+import { existsSync, readdirSync, readlinkSync } from 'node:fs'
 import { cpus } from 'node:os'
 import { resolve } from 'node:path'
 import { type RunningCommand, startCommand } from '../command.ts'
 import type { Machine } from '../doctor/doctor-check.ts'
 import { isPerfRefused } from '../doctor/perf-access.ts'
 import { installCommand } from '../doctor/tools.ts'
-import { UserError } from '../errors.ts'
+import { messageOf, UserError } from '../errors.ts'
 import { readText, unlessGone } from '../process-info.ts'
 import { hasCapability, paranoidLevel } from '../rights/restrictions.ts'
 import { remedyIfLacking } from '../rights/this-process.ts'
@@ -132,10 +132,17 @@ function unwindingArguments(copies: StackCopies | undefined): string[] {
 }
 
 /** Samples all threads of the processes, also those that start later. */
-export async function attachPerfRecord(options: PerfRecordOptions): Promise<Attachment> {
+export async function attachPerfRecord(
+  options: PerfRecordOptions,
+  retries = 2,
+): Promise<Attachment> {
   try {
     return await attachWithBuffer(options, options.stackCopies?.bufferKiB)
   } catch (error) {
+    // A member's child or thread may live for only a moment. perf follows the later ones by itself.
+    const pids = options.pids.filter((pid) => existsSync(`/proc/${pid}`))
+    if (/No such process/.test(messageOf(error)) && pids.length > 0 && retries > 0)
+      return await attachPerfRecord({ ...options, pids }, retries - 1)
     // Another command of this user holds the locked memory that the kernel lends.
     if (!(error instanceof UserError && LOCKED_MEMORY.test(error.message))) throw error
     return await attachWithBuffer(options, BUFFER_KIB.fallback)
@@ -155,6 +162,8 @@ function attachWithBuffer(
         'record',
         // perf would otherwise look for build ids, and fill a cache in the home folder.
         ...['--no-buildid', '--no-buildid-cache'],
+        // Its thread for BPF events takes up to a second to stop.
+        '--no-bpf-event',
         ...(options.seesKernel ? [] : ['--all-user', '--user-callchains']),
         ...unwindingArguments(options.stackCopies),
         ...(bufferKiB === undefined ? [] : ['-m', `${bufferKiB}K`]),

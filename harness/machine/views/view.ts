@@ -1,10 +1,10 @@
 /**
- * A view shows a folder at its own path, but with the files of a layer on top, and takes all writes into that layer. Several views
+ * A view shows a layer at the path of a folder, and keeps what is written to the author's other folders to itself. Several views
  * of one folder share its path, so this process names a view's files by the path of its layer. A command whose working directory
  * is in a layer runs in its view (`command.ts`), and `onDisk` says where a file of a view can be read.
  */
-import { lstatSync, readlinkSync } from 'node:fs'
-import { isAbsolute, join, relative, resolve } from 'node:path'
+import { existsSync, lstatSync, readdirSync, readlinkSync } from 'node:fs'
+import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { isWithin } from '../files/read.ts'
 import { unlessGone } from '../process-info.ts'
 
@@ -51,18 +51,37 @@ export function inLayer(view: View | undefined, path: string): string {
   return join(view.layer, relative(view.folder, path))
 }
 
-/** For a path in a layer, a path through its mounted view. The kernel does not notice changes that bypass it. */
-export function throughView(path: string): string {
-  const view = viewAround(path)
-  return view === undefined ? path : join(view.mounted, relative(view.layer, path))
+/** Has the files that were written outside the folder, below their absolute paths. */
+export function outsideFiles(layer: string): string {
+  return join(dirname(layer), 'installed')
 }
 
-/** Where a file is that `view` shows: in the layer, or else in the folder below it. Any other path is unchanged. */
+/** Whether a program in the view has changed or deleted a file that exists outside the folder. True if it has deleted the evidence. */
+export function hasReplacedFiles(layer: string): boolean {
+  const written = outsideFiles(layer)
+  return unlessGone(true, () =>
+    readdirSync(written, { recursive: true, withFileTypes: true }).some(
+      (entry) =>
+        !entry.isDirectory() &&
+        existsSync(join('/', relative(written, entry.parentPath), entry.name)),
+    ),
+  )
+}
+
+function throughView(view: View, path: string): string {
+  return join(view.mounted, relative(view.layer, path))
+}
+
+/** Where a file is that `view` shows: among those written in it, or else in the author's folders. */
 export function onDisk(path: string, view: View | undefined = viewAround(path)): string {
+  if (view === undefined) return path
+  const statsOf = (one: string) => unlessGone(undefined, () => lstatSync(one))
   const own = inLayer(view, path)
-  if (view === undefined || !isWithin(view.layer, own)) return path
-  const isPresent = (one: string): boolean => unlessGone(false, () => Boolean(lstatSync(one)))
-  if (isPresent(own) || !isPresent(throughView(own))) return own
+  if (!isWithin(view.layer, own)) {
+    const written = join(outsideFiles(view.layer), path)
+    return statsOf(written)?.isDirectory() === false ? written : path
+  }
+  if (statsOf(own) || !statsOf(throughView(view, own))) return own
   return join(view.folder, relative(view.layer, own))
 }
 
@@ -83,7 +102,7 @@ export function inViewAt(cwd: string | undefined, launch: Launch): Launch | unde
   const view = viewAround(cwd)
   if (cwd === undefined || view === undefined) return undefined
   const moved = (text: string): string => text.replaceAll(view.layer, () => view.folder)
-  const entering = [`--mount=${view.namespace}`, `--wd=${throughView(cwd)}`]
+  const entering = [`--mount=${view.namespace}`, `--wd=${throughView(view, cwd)}`]
   const variables = Object.entries({ ...launch.variables, PWD: resolve(cwd) })
   return {
     words: [

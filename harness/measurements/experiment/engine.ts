@@ -3,16 +3,11 @@ import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import type { Command } from '../../../analysis/records/findings/declaration.ts'
 import type { Finding, FindingKind } from '../../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import type {
-  AnsweredProbe,
-  RunObserver,
-  RunProgress,
-  StartedMembers,
-} from '../../run/run-options.ts'
+import type { RunObserver, RunProgress, StartedMembers } from '../../run/run-options.ts'
 import type { Executor } from './executors.ts'
 import type { ExperimentObserver } from './progress.ts'
 import { runTrials, type Schedule, type TrialKind, type Turn } from './scheduler.ts'
-import { isPinnedToSwitch, type MeasurementOwner, readAttempt, storedAttempts } from './storage.ts'
+import { type MeasurementOwner, readAttempt, storedAttempts } from './storage.ts'
 import { type Attempt, SCRIPTED, type Trial } from './trial.ts'
 
 /** What every experiment gets from its caller. Tests pass their own executor. */
@@ -33,8 +28,8 @@ export type Plan<T extends Trial> = Schedule<T, RunRecord> & {
   readonly status?: (running: Running<T>) => string
   /** Called when the members of an attempt listen, and without them when the attempt has ended. */
   readonly watch?: ((members?: StartedMembers) => void) | undefined
-  /** Gets the answered probes of each attempt, with the id of its record. */
-  readonly probed?: (trial: T, id: string, probes: readonly AnsweredProbe[]) => void
+  /** Further methods of an attempt's observer. The turn's `name` is the id of its record. */
+  readonly observe?: (trial: T, turn: Turn<RunRecord>) => Partial<RunObserver>
   /** Replaces the validity rule of sweeps. An exception ends the experiment. */
   readonly problemOf?: (attempt: Attempt, trial: T, hasAnyFormed: boolean) => Finding | undefined
 }
@@ -71,29 +66,28 @@ export async function runPlan<T extends Trial>(
   const { resultsDir, tracesDir, reuses, isTogether, problemOf } = plan
   const { executor, observer } = context
   const attemptsOf = reuses ? await storedAttempts(resultsDir) : async () => []
-  const pinned = (await isPinnedToSwitch(resultsDir)) && { forwarding: 'switch' as const }
   let hasAnyFormed = false
   const running = new Map<T, RunProgress>()
   /** Shows the phases of a single run of known length, and otherwise which trials are running. */
-  const observerOf = (trial: T, { name, showRunning }: Turn<RunRecord>): RunObserver => ({
+  const observerOf = (trial: T, turn: Turn<RunRecord>): RunObserver => ({
     spectator: observer.spectator,
     // A trial's crashes and deaths are in its record. Printing them would bury the results.
     note() {},
     ...(plan.watch && { started: plan.watch }),
-    ...(plan.probed && { probed: (probes) => plan.probed?.(trial, name, probes) }),
+    ...plan.observe?.(trial, turn),
     progress(progress) {
       hasAnyFormed ||= progress.phase === 'measuring'
       const runsAlone = executor.width === 1 && !isTogether
       if (runsAlone && trial.options.durationMs > SCRIPTED.durationMs) observer.progress(progress)
       else if (plan.status) observer.busy?.(plan.status(running.set(trial, progress)))
-      else showRunning()
+      else turn.showRunning()
     },
   })
   const kind: TrialKind<T, RunRecord> = {
     width: executor.width,
     perform(trial, turn) {
       const { name, signal, partner, rejected } = turn
-      const own = { name, resultsDir, tracesDir, signal, ...(partner && { partner }), ...pinned }
+      const own = { name, resultsDir, tracesDir, signal, ...(partner && { partner }) }
       // A report of each run would block the others. `swimbench report` can write it later.
       const options = { report: false, ...trial.options, ...own }
       return executor.run(options, observerOf(trial, turn), rejected).finally(() => {
@@ -104,7 +98,6 @@ export async function runPlan<T extends Trial>(
     recover: (name) => readAttempt(resultsDir, name),
     stored: ({ name }) => attemptsOf(name),
     areSimultaneous,
-    isOutdated: ({ peers }) => peers !== undefined && peers.backlogS === undefined,
     isCutShort: ({ outcome }) => outcome !== 'complete',
     problemOf: (attempt, trial) =>
       problemOf ? problemOf(attempt, trial, hasAnyFormed) : usualProblem(attempt, 'sweep'),

@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os'
 import { judgeCpuDelay } from '../../../analysis/metrics/cpu-shortage.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import { mustTakeTurns } from '../../cluster/recipe/choose-network.ts'
+import { isolatedNetwork, mustTakeTurns } from '../../cluster/recipe/choose-network.ts'
 import { readEnvironment } from '../../machine/environment.ts'
 import type { Jobs } from '../../run/options/common.ts'
 import { raisePriority } from '../../run/pool/pool-priority.ts'
@@ -29,10 +29,8 @@ const AUTO_CLUSTERS_MAX = 32
 /** Baselines and spans only serve RTT metrics, which parallel runs do not have. */
 const PARALLEL_OPTIONS = { bareRtt: false, spans: false } as const
 
-/** In parallel runs our agent gets the virtual network too, unless loopback was chosen. */
 function parallelOptions({ network, program }: RunOptions): Partial<RunOptions> {
-  const isVirtual = network !== 'loopback' && (program.isOurs || network !== undefined)
-  return { ...PARALLEL_OPTIONS, ...(isVirtual && { network: 'virtual' }) }
+  return { ...PARALLEL_OPTIONS, ...isolatedNetwork([program], network) }
 }
 
 /** Starts each cluster when the machine has room for it. With one job, records keep their RTT and CPU metrics. */

@@ -13,7 +13,7 @@ type Start = Readonly<Record<'listening' | 'formed', Promise<unknown>>>
  */
 const IDLE_MS = { atStart: 1000, listening: 100 }
 /** Groups that are known to start quickly follow each other at this interval, which is about the harness's own time for one. */
-const QUICK_GAP_MS = 200
+const QUICK_GAP_MS = 100
 /** Eight such groups at once still start well within a member's deadline. */
 const QUICK_START_MS = 2000
 

@@ -7,7 +7,7 @@ import { plural } from '../../../analysis/formatting/format.ts'
 import { isFailedRun } from '../../../analysis/judgement/findings/invalid-runs.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { inParallel } from '../../cluster/processes/in-parallel.ts'
-import { UserError } from '../../machine/errors.ts'
+import { LastingError, UserError } from '../../machine/errors.ts'
 import { type Partner, rendezvous } from '../../run/rendezvous.ts'
 import { freeName } from '../../store/run-id.ts'
 import { type ExperimentObserver, type Position, roughly, type StepView } from './progress.ts'
@@ -63,8 +63,6 @@ export type TrialKind<T extends PlannedTrial, R> = {
   stored(trial: T): Promise<readonly R[]>
   /** Whether stored attempts overlapped in time. Default: they did. */
   areSimultaneous?(records: readonly R[]): boolean
-  /** Whether a stored attempt was measured in a former way, and so cannot share its group with a new one. */
-  isOutdated?(record: R): boolean
   /** Whether an interruption has cut the attempt short. Default: such an attempt throws. */
   isCutShort?(record: R): boolean
   /** Why the attempt must be repeated. An exception ends the experiment. */
@@ -126,7 +124,7 @@ class Scheduler<T extends PlannedTrial, R> {
       const results: TrialResult<T, R>[] = []
       for (const trial of group) results.push(this.#restore(trial, await this.#kind.stored(trial)))
       const records = results.flatMap(({ record }) => (record === undefined ? [] : [record]))
-      const isPaired = this.#belongTogether(records, group.length)
+      const isPaired = this.#belongTogether(records)
       if (isPaired && results.every(({ isStored }) => isStored)) await this.#report(results)
       else pending.push(isPaired ? results : results.map((one) => ({ ...one, isStored: false })))
     }
@@ -144,9 +142,7 @@ class Scheduler<T extends PlannedTrial, R> {
   }
 
   /** Whether the stored attempts can stay in one group. If not, the whole group is measured again. */
-  #belongTogether(stored: readonly R[], groupSize: number): boolean {
-    if (stored.length < groupSize && stored.some((one) => this.#kind.isOutdated?.(one)))
-      return false
+  #belongTogether(stored: readonly R[]): boolean {
     return !this.#plan.isTogether || (this.#kind.areSimultaneous?.(stored) ?? true)
   }
 
@@ -278,7 +274,7 @@ class Scheduler<T extends PlannedTrial, R> {
     try {
       return { record: await this.#kind.perform(trial, turn) }
     } catch (error) {
-      if (!(error instanceof UserError)) throw error
+      if (!(error instanceof UserError) || error instanceof LastingError) throw error
       return { error, record: await this.#kind.recover?.(name) }
     } finally {
       this.#running.delete(trial)

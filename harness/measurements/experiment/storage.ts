@@ -4,14 +4,13 @@
  */
 
 import { existsSync } from 'node:fs'
-import { basename, dirname, join, resolve } from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
+import { basename, join, resolve } from 'node:path'
 import { z } from 'zod'
+import { implementation } from '../../../agent/runtime/implementation.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { maskCommand } from '../../machine/credentials.ts'
 import { readMachine } from '../../machine/environment.ts'
 import { refuse } from '../../machine/option.ts'
-import type { RunObserver } from '../../run/run-options.ts'
 import { isScenarioFile } from '../../run/scenarios/find-scenario.ts'
 import { readPlan, writeStored } from '../../store/json-files.ts'
 import { recordedFolders } from '../../store/recorded-folders.ts'
@@ -30,11 +29,10 @@ const manifest = z.object({
   /** The fingerprint of each scenario file, by its path as given. */
   scenarios: fingerprints.default({}),
   settings: values,
-  /** `switch` if an earlier release started the experiment: it had no other path, and did not store this. */
-  forwarding: z.enum(['auto', 'switch']).default('switch'),
-  /** The command's arguments. Earlier releases did not store them. */
+  /** The version of swimbench that started it. Absent up to 0.15.0. */
+  release: z.string().optional(),
+  /** The command's arguments and options. */
   args: z.array(z.string()).optional(),
-  /** The command's options. Without `args`, they are in the form of an earlier release. */
   request: values.optional(),
 })
 
@@ -62,15 +60,14 @@ export type MeasurementOwner = {
 export async function pinConditions(
   folder: string,
   conditions: Conditions,
-  {
-    observer,
-    owner,
-  }: { observer: Pick<RunObserver, 'note'>; owner?: MeasurementOwner | undefined },
+  { owner }: { readonly owner?: MeasurementOwner | undefined },
 ): Promise<void> {
   await owner?.lock(folder)
   const isPinned = !conditions.isRestart && existsSync(join(folder, MANIFEST_FILE))
   const before = isPinned ? await readPlan(join(folder, MANIFEST_FILE), manifest) : undefined
-  const { programs, settings } = withStoredName(storable(conditions), before, owner)
+  const release = implementation().version
+  if (before && before.release !== release) refuseOtherRelease(basename(folder))
+  const { programs, settings } = storable(conditions)
   const machine = readMachine()
   const scenarios = await scenarioFiles(conditions.scenarios ?? [])
   refuseChanges(basename(folder), [
@@ -79,40 +76,12 @@ export async function pinConditions(
     ...differences(before?.machine ?? machine, machine).map((text) => `machine ${text}`),
     ...differences(storable(before?.settings ?? settings), settings),
   ])
-  const hasUnpinnedRuns =
-    !isPinned && !conditions.isRestart && (await recordedFolders(folder, () => true)).length > 0
-  if (hasUnpinnedRuns) {
-    observer.note(
-      'Warning: an earlier release started this measurement without recording its program files and machine. Resume it only if they are unchanged.',
-    )
-  }
-  const forwarding = hasUnpinnedRuns ? 'switch' : 'auto'
-  const pinned = { schemaVersion: 1, machine, scenarios, settings, forwarding, ...before }
+  const pinned = { schemaVersion: 1, release, machine, scenarios, settings, ...before }
   await writeStored(folder, MANIFEST_FILE, {
     ...pinned,
     ...(owner && storable({ args: owner.invocation.args, request: owner.invocation.input })),
     programs: { ...before?.programs, ...programs },
   })
-}
-
-/** Releases derive different names from one command, so a `subject` whose argument is unchanged keeps its stored name. */
-function withStoredName(
-  { programs, settings }: Conditions,
-  before: z.infer<typeof manifest> | undefined,
-  owner: MeasurementOwner | undefined,
-): Conditions {
-  const [name, subject] = [settings['subject'], before?.settings['subject']]
-  const storedArgs = before?.args ?? [before?.request?.['subject']]
-  const isSame = isDeepStrictEqual(storedArgs, storable(owner?.invocation.args ?? []))
-  if (typeof subject !== 'string' || !isSame) return { programs, settings }
-  const renamed = Object.entries(programs).map(([key, one]) => [key === name ? subject : key, one])
-  return { programs: Object.fromEntries(renamed), settings: { ...settings, subject } }
-}
-
-/** Whether the runs in `folder` must stay on the virtual switch. The steps of a bisection are in its subfolders. */
-export async function isPinnedToSwitch(folder: string): Promise<boolean> {
-  const path = [folder, dirname(folder)].map((one) => join(one, MANIFEST_FILE)).find(existsSync)
-  return path !== undefined && (await readPlan(path, manifest)).forwarding === 'switch'
 }
 
 /** False if a scenario file of the experiment in `folder` has been edited since the experiment started. */
@@ -141,12 +110,20 @@ function describeEdits(
   })
 }
 
-/** The stored arguments and options, with their credentials masked. Earlier releases stored some or none of them. */
-export async function storedRequest(
-  folder: string,
-): Promise<Pick<z.infer<typeof manifest>, 'args' | 'request'>> {
+/** The stored arguments and options, with their credentials masked. Undefined if another release started the experiment. */
+export async function storedInvocation(folder: string): Promise<Invocation | undefined> {
   const path = join(folder, MANIFEST_FILE)
-  return existsSync(path) ? await readPlan(path, manifest) : {}
+  if (!existsSync(path)) return undefined
+  const { release, args = [], request = {} } = await readPlan(path, manifest)
+  return release === implementation().version ? { args, input: request } : undefined
+}
+
+/** Releases measure differently, so their runs never share an experiment. */
+export function refuseOtherRelease(id: string): never {
+  return refuse(
+    `${id} cannot be resumed, because another release of swimbench started it`,
+    'Start again without --resume (field: with another --name). swimbench report still shows its finished runs.',
+  )
 }
 
 export function refuseChanges(id: string, changes: readonly string[]): void {

@@ -29,8 +29,6 @@ export type UntimedPlan<T extends ClusterTrial, R> = Schedule<T, R> &
   Pick<TrialKind<T, R>, 'width' | 'stored' | 'expectedMs'> & {
     /** What the status says, such as "Checking for leaks". */
     readonly activity: string
-    /** If the trials idle at first, the status line is another plan's until this resolves. The countdown starts then. */
-    readonly begins?: Promise<unknown>
     perform(trial: T, turn: UntimedTurn): Promise<R>
     /** Why the attempt must be repeated. */
     whyUnusable(record: R): string | undefined
@@ -50,15 +48,10 @@ export async function runUntimed<T extends ClusterTrial, R>(
 ): Promise<void> {
   using queue = new RunQueue()
   const { groups, width, activity } = plan
-  let startMs = performance.now()
-  let hasBegun = plan.begins === undefined
-  void plan.begins?.then(() => {
-    startMs = performance.now()
-    hasBegun = true
-  })
+  const startMs = performance.now()
   const countdown = new Countdown(groups.flat().length, width, plan.expectedMs(groups[0] ?? []))
   const showStatus = (): void => {
-    if (!hasBegun || activePlans.get(observer)?.at(-1) !== plan) return
+    if (activePlans.get(observer)?.at(-1) !== plan) return
     observer.busy?.(`${activity}: ${countdown.text(performance.now() - startMs)}`)
   }
   using _status = setInterval(showStatus, STATUS_MS)

@@ -66,18 +66,12 @@ export async function openInspector(
       ? await inspectorAmong(pid, socketsBefore, signal)
       : socketsBefore.find(({ port }) => port === inspectorPort)
   if (existingSocket !== undefined) return alreadyOpen(existingSocket)
-  // Only a process that we started may be put at risk.
-  if (opensOnSignal === undefined && !isOurs) {
-    throw new UserError(`without /proc, it is unknown whether SIGUSR1 would end process ${pid}`, {
-      suggestion: `If it is Node.js, open its inspector on port ${inspectorPort} yourself, and try again: kill -USR1 ${pid}`,
-    })
-  }
   if (opensOnSignal === false) {
     throw new UserError(`process ${pid} does not open its inspector on a signal`, {
       suggestion: 'It was started with --disable-sigusr1. Use --backend perf.',
     })
   }
-  refuseOwnListener({ pid, isOurs })
+  refuseOwnListener({ pid, isOurs }, inspectorPort)
   const opened = await openBySignal({ pid, isOurs }, socketsBefore.map(localAddress), signal)
   if (opened !== undefined) return opened
   // The signal also has no effect if an earlier one has opened the inspector.
@@ -88,13 +82,19 @@ export async function openInspector(
   throw await openFailure(pid, inspectorPort)
 }
 
-/**
- * A guess protects only a member that we started, whose exit would end the measurement. The user has asked for any other process
- * by name, and the guess is often wrong: the package signal-exit listens for SIGUSR2, but not for SIGUSR1.
- */
-function refuseOwnListener({ pid, isOurs }: InspectedProcess): void {
+/** Only a member that we started may be put at risk, because it is about to be stopped anyway. */
+function refuseOwnListener({ pid, isOurs }: InspectedProcess, port: number): void {
   const listener = ownSigusr1Listener(pid)
-  if (listener === undefined || (listener === 'likely' && !isOurs)) return
+  if (listener === undefined || (listener === 'unknown' && isOurs)) return
+  if (listener !== 'found' && !isOurs) {
+    const byHand = ` Or, if it does not handle that signal, open its inspector yourself and try again: kill -USR1 ${pid}`
+    throw new UserError(
+      `the memory of process ${pid} cannot be read, so it is unknown whether SIGUSR1 would end it`,
+      {
+        suggestion: `Use sudo.${port === ANY_PORT ? '' : byHand}`,
+      },
+    )
+  }
   const handles = listener === 'found' ? 'handles' : 'probably handles'
   throw new NoInspectorError(
     `${isOurs ? 'the member' : `process ${pid}`} ${handles} SIGUSR1 itself, so swimbench did not send that signal to open its inspector`,

@@ -3,6 +3,7 @@
  * does not handle it, so /proc is checked first.
  */
 import { constants } from 'node:os'
+import { isAgentCommand } from '../../capture/target/probe-rate.ts'
 import { UserError } from '../../machine/errors.ts'
 import {
   executableOf,
@@ -65,13 +66,14 @@ export function requireNode(pid: number): NodeProcess {
 }
 
 /**
- * Whether SIGUSR1 would run the program's own code, which often exits. If its memory cannot be read, a listener for SIGUSR2 is the
- * only sign: Node never catches that signal itself, and many programs that clean up on signals list both.
+ * Whether SIGUSR1 would run the program's own code, which often exits. If its memory cannot be read, that is unknown. A listener for
+ * SIGUSR2 then makes it likely: Node never catches that signal itself, and many programs that clean up on signals list both.
  */
-export function ownSigusr1Listener(pid: number): 'found' | 'likely' | undefined {
+export function ownSigusr1Listener(pid: number): 'found' | 'likely' | 'unknown' | undefined {
   const signals = listenedSignals(pid)
   if (signals !== undefined) return signals.has(constants.signals.SIGUSR1) ? 'found' : undefined
-  return catches(readText(`/proc/${pid}/status`), 'SIGUSR2') ? 'likely' : undefined
+  if (isAgentCommand(readCommandLine(pid))) return undefined
+  return catches(readText(`/proc/${pid}/status`), 'SIGUSR2') ? 'likely' : 'unknown'
 }
 
 function catches(status: string, signal: 'SIGUSR1' | 'SIGUSR2'): boolean {

@@ -34,6 +34,7 @@ import { askJvm, attachSocket } from '../jvm/attach.ts'
 import { jvmLaunch } from '../jvm/jvm-launch.ts'
 import { type Runtime, runtimeOf } from '../process-runtime.ts'
 import { sourceLocator } from '../source-maps.ts'
+import { perfMapPath } from '../symbols/perf-map.ts'
 import { cutStacksWarning, kernelNamesWarning, strippedWarning } from './cut-stacks.ts'
 import { mapStackPages } from './map-stacks.ts'
 import { type PerfFile, readPerfData } from './read-samples.ts'
@@ -298,8 +299,4 @@ function namesWarning(
     message: 'JavaScript function names are missing because the process did not write a perf map',
     advice: `Start it with NODE_OPTIONS="${NAMES_OPTIONS.join(' ')}", or use --backend inspector.`,
   }
-}
-
-export function perfMapPath(pid: number): string {
-  return `/tmp/perf-${pid}.map`
 }

@@ -11,6 +11,7 @@ import { refuseFullDisk } from '../../machine/files/writable.ts'
 import { startPerfScript } from '../../machine/tools/perf.ts'
 import type { View } from '../../machine/views/view.ts'
 import { type FindBinary, symbolizedProfiles } from '../symbols/binaries.ts'
+import { readPerfMaps } from '../symbols/perf-map.ts'
 import { linkFiles, runningFiles } from './replaced-files.ts'
 
 /** A recording, and the view in which its processes ran. */
@@ -46,6 +47,7 @@ export async function readPerfData(
 ): Promise<Profile[]> {
   const parser = new PerfScriptParser(options)
   if (options.periods?.length === 0) return []
+  const maps = readPerfMaps(options.pids ?? [])
   const running = runningFiles(options.pids ?? [])
   await using folder = running.size > 0 ? await temporaryFolder() : undefined
   if (folder !== undefined) await linkFiles(running, folder.path)
@@ -53,6 +55,7 @@ export async function readPerfData(
   return await symbolizedProfiles(
     parser,
     (object) => running.get(object) ?? options.findBinary(object),
+    maps,
   )
 }
 

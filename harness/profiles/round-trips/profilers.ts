@@ -13,12 +13,13 @@ import type { Profiled, ProfilerOptions, Sampler } from '../backend.ts'
 import { inspector } from '../inspector/inspector.ts'
 import { asyncProfiler } from '../jvm/async-profiler.ts'
 import { timedJvm } from '../jvm/timed-jvm.ts'
-import { perf, perfMapPath } from '../perf/perf.ts'
+import { perf } from '../perf/perf.ts'
 import { type Runtime, runtimeOf } from '../process-runtime.ts'
-import { inProcess, samplesFileOf } from '../python/in-process.ts'
+import { hasHook, inProcess } from '../python/in-process.ts'
 import { pySpy } from '../python/py-spy.ts'
 import { timedPython } from '../python/timed-python.ts'
 import { GoTable } from '../symbols/go-table.ts'
+import { perfMapPath } from '../symbols/perf-map.ts'
 
 type Profiler = Pick<Sampler, 'watch'> & {
   readonly backend: Sampler
@@ -72,9 +73,9 @@ export async function attachProfiler(
 ): Promise<AttachedProfiler> {
   const { may } = await allowance()
   const runtime = runtimeOf(target.pid)
-  const hasHook = runtime === 'python' && target.memberPids().flat().some(samplesFileOf)
-  const profilers = hasHook ? IN_PROCESS : PROFILERS[runtime]
-  const hasMap = runtime !== 'jvm' && !hasHook && readText(perfMapPath(target.pid)) !== ''
+  const isHooked = runtime === 'python' && target.memberPids().flat().some(hasHook)
+  const profilers = isHooked ? IN_PROCESS : PROFILERS[runtime]
+  const hasMap = runtime !== 'jvm' && !isHooked && readText(perfMapPath(target.pid)) !== ''
   const first = chosen ?? (hasMap ? perf : profilers[0]?.backend)
   const isFirst = ({ backend }: Profiler): number => Number(backend === first)
   // Without the program's functions, a profiler can explain only waits.
@@ -106,8 +107,8 @@ export async function attachProfiler(
 
 export function obstacleOf(error: unknown): Undivided {
   const suggestion = error instanceof UserError ? error.suggestion : undefined
-  // Only `flamegraph` has that flag.
-  const advice = suggestion?.includes('--backend') ? undefined : suggestion
+  // Only `flamegraph` has those flags.
+  const advice = /--backend|--frequency/.test(suggestion ?? '') ? undefined : suggestion
   return { reason: messageOf(error), advice: advice ?? null }
 }
 

@@ -3,10 +3,11 @@
  * the probes' clock, beside the context switches that say which thread had each probe. Only the samples of those threads and times
  * are kept, and on request those of all the members' work. Only `flamegraph` adds a replay of captured pings.
  */
+
 import type { Undivided } from '../../../analysis/records/round-trip-steps.ts'
 import { Divider } from '../../../analysis/round-trips/divider.ts'
 import { type RoundTrip, roundTripOfLeg } from '../../../analysis/round-trips/legs.ts'
-import type { StretchLog } from '../../../analysis/round-trips/stretch-log.ts'
+import { StretchLog } from '../../../analysis/round-trips/stretch-log.ts'
 import {
   type StackTime,
   type TracedTrip,
@@ -14,6 +15,7 @@ import {
   withCallersShared,
   withoutWaitsForReader,
 } from '../../../analysis/round-trips/trip-stacks.ts'
+import { withWorkersCharged } from '../../../analysis/round-trips/worker-causes.ts'
 import type { Profile } from '../../../analysis/stacks/profile.ts'
 import type { PingReplay } from '../../capture/target/replay/ping-replay.ts'
 import { type Member, type Target, targetOfAll } from '../../capture/target/target.ts'
@@ -24,6 +26,7 @@ import { removeLeftovers } from '../../machine/files/write.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { allowance } from '../../machine/rights/this-process.ts'
 import { SwitchRecorder, threadsOf } from '../../machine/switches/switch-recorder.ts'
+import { readTreeSchedules } from '../../machine/thread-times.ts'
 import { waitFor } from '../../machine/wait.ts'
 import { attachSocket } from '../jvm/attach.ts'
 import { inProcess } from '../python/in-process.ts'
@@ -63,6 +66,8 @@ export type Trace = {
   readonly clusters: readonly { readonly count: number; readonly trips: readonly TracedTrip[] }[]
   /** The samples of `workMs`. py-spy gives none, because it cannot tell a running thread from a sleeping one. */
   readonly work?: readonly StackTime[]
+  /** The same samples by the `pid` of their member, with the time in which they were taken. */
+  readonly ofMembers?: { readonly window: TimeWindow; readonly work: Map<number, StackTime[]> }
   /** The profiler took no samples while the members ran in the kernel. */
   readonly missesKernel?: boolean
   /** Why there are no context switches. */
@@ -72,6 +77,8 @@ export type Trace = {
 }
 
 export const FREQUENCY_HZ = 9973
+/** A profiler's signals wake an idle thread thousands of times a second, and all round trips are divided at the end. At most 110 MB. */
+const STRETCHES_MAX = 2_000_000
 const TRIPS_MAX = 3000
 /** Of each cluster. */
 const TEACHING_TRIPS = 64
@@ -111,7 +118,8 @@ export async function traceRoundTrips(
   // On a loopback, only one Node.js member behind a wrapper can open the inspector's port.
   const profiledPids = profiler?.backend.members?.(target).flat()
   const members = all.filter(({ pids }) => pids.some((pid) => profiledPids?.includes(pid) ?? true))
-  const switches = resources.use(new SwitchRecorder(() => members))
+  const log = new StretchLog(STRETCHES_MAX, ofProfiler)
+  const switches = resources.use(new SwitchRecorder(() => members, log))
   await switches.start()
   // That takes a part of a CPU. The built-in agent's calls have frames of their own.
   if (hasWaits ?? !(profiler?.seesWaits || program?.isOurs)) {
@@ -119,7 +127,9 @@ export async function traceRoundTrips(
     blocked.watch(answering, members.flatMap(ownThreads))
   }
 
+  const watched = (options.workMs ? members : []).map(({ pids }) => watchThreads(pids, ofProfiler))
   const window = await record(clusters, profiler?.pingsPerS ?? PINGS_PER_S, options)
+  const cores = watched.map((read) => read())
   blocked[Symbol.dispose]()
   await attached?.watch.halt?.()
   const addresses = new Set(members.map(({ address }) => address))
@@ -128,14 +138,14 @@ export async function traceRoundTrips(
   switches[Symbol.dispose]()
   for (const member of members) {
     // A thread that served one message has ended by now.
-    const seen = (switches.log.within(member.address, window) ?? []).map(({ tid }) => tid)
-    const tids = new Set([...ownThreads(member), ...seen.filter((tid) => !ofProfiler.has(tid))])
+    const seen = (log.within(member.address, window) ?? []).map(({ tid }) => tid)
+    const tids = new Set([...ownThreads(member), ...seen])
     threads.set(member.address, [...tids])
   }
   if (attached?.watch.halt) options.onSampled?.()
 
   const { choose = (trips) => trips.slice(-TRIPS_MAX) } = options
-  const divider = new Divider(withoutThreads(switches.log, ofProfiler), options.earlier)
+  const divider = new Divider(log, options.earlier)
   // Otherwise the first round trips of each member would be divided before its workers are known.
   if (options.earlier === undefined)
     for (const trip of found.flatMap((trips) => trips.slice(0, TEACHING_TRIPS)))
@@ -146,7 +156,9 @@ export async function traceRoundTrips(
   }))
   const workMs = profiler?.backend === pySpy ? 0 : (options.workMs ?? 0)
   const working = { ...window, toNs: Math.min(window.toNs, window.fromNs + workMs * 1e6) }
-  const work = workMs > 0 ? members.map(({ address }) => stacks.askWork(address, working)) : []
+  const work = (workMs > 0 ? members : []).map(({ address }, at) =>
+    stacks.askWork(address, working, cores[at] ?? new Map()),
+  )
   const profiles = (await attached?.detach())?.seen.profiles ?? []
   for (const profile of profiles) stacks.take(inRepository(options.withOwners(profile)))
   const corrected = profiler?.backend === pySpy ? withoutWaitsForReader : (trip: TracedTrip) => trip
@@ -155,17 +167,31 @@ export async function traceRoundTrips(
   return {
     clusters: asked.map(({ count, reads }) => ({
       count,
-      trips: withCallersShared(reads.map((read) => corrected(read()))),
+      trips: withWorkersCharged(withCallersShared(reads.map((read) => corrected(read())))),
     })),
     work: work.flatMap((read) => read()),
+    ofMembers: {
+      window: working,
+      work: new Map(work.map((read, at) => [members[at]?.pid ?? 0, read()])),
+    },
     missesKernel: !hasKernelTime && !(await allowance()).may.kernelStacks,
     undivided: switches.failure,
     unnamed,
   }
 }
 
-function withoutThreads(log: StretchLog, tids: ReadonlySet<number>): Pick<StretchLog, 'within'> {
-  return { within: (...args) => log.within(...args)?.filter(({ tid }) => !tids.has(tid)) }
+/** Returns a function that gives the share of the time since this call for which each thread has run. */
+function watchThreads(
+  pids: readonly number[],
+  ignored: ReadonlySet<number>,
+): () => Map<number, number> {
+  const [fromNs, before] = [nowNs(), readTreeSchedules(pids)]
+  return () => {
+    const threads = [...readTreeSchedules(pids)].filter(([tid]) => !ignored.has(tid))
+    const shareOf = (tid: number, usedNs: number): number =>
+      (usedNs - (before.get(tid)?.usedNs ?? 0)) / (nowNs() - fromNs)
+    return new Map(threads.map(([tid, { usedNs }]) => [tid, shareOf(tid, usedNs)]))
+  }
 }
 
 async function record(

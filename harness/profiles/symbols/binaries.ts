@@ -12,6 +12,7 @@ import { isNodeBinary } from '../process-runtime.ts'
 import { demangled, inlinedFunctions } from './binutils.ts'
 import { GoTable, isGoBinary } from './go-table.ts'
 import { originRule } from './own-code.ts'
+import type { NameAt } from './perf-map.ts'
 
 /** The path at which an object can be read as it was recorded, if any. */
 export type FindBinary = (object: string) => string | undefined
@@ -32,6 +33,7 @@ const NOT_NODE_JS = '-member'
 export async function symbolizedProfiles(
   parser: PerfScriptParser,
   find: FindBinary,
+  maps: ReadonlyMap<string, NameAt> = new Map(),
 ): Promise<Profile[]> {
   using openFiles = new DisposableStack()
   const binaries = new Map<string, Binary>()
@@ -48,8 +50,12 @@ export async function symbolizedProfiles(
       .filter(({ object }) => layerOf({ name: 'main', file: objectName(object) }) === 'own')
       .map(({ object, elf }) => [objectName(object), originRule(elf)]),
   )
+  const withLatestName = (frame: PerfFrame): PerfFrame => ({
+    ...frame,
+    symbol: maps.get(frame.object)?.(frame.address) ?? frame.symbol,
+  })
   const profiles = await Promise.all(
-    parser.end((stack) => withMissingFrames(stack, binaries)).map(demangled),
+    parser.end((stack) => withMissingFrames(stack.map(withLatestName), binaries)).map(demangled),
   )
   return profiles.map((profile) =>
     regroup(profile.title, profile.kind, [profile], {

@@ -64,12 +64,15 @@ export function withMemberProgramApart(profile: Profile): Profile {
   })
 }
 
+const CGO_STUB = /\._C2?func_/
+
 /** Classifies the functions of a Go binary's main module as the program's own code. */
 export function goRule(info: Pick<GoBuildInfo, 'path' | 'module'>): OriginRule {
   const module = info.module ?? /^(?:[^/]+\/){2}[^/]+/.exec(info.path ?? '')?.[0]
   return ({ name, layer }) => {
     const path = goPackage(name)
     if (path === undefined) return layer === 'own' ? 'stdlib' : undefined
+    if (CGO_STUB.test(name)) return 'stdlib'
     if (module === undefined) return undefined
     if (`${path}/`.startsWith(`${module}/`)) return 'own'
     return layer === 'native' ? 'library' : undefined

@@ -16,7 +16,7 @@ import { regroup } from '../../../analysis/stacks/merge-profiles.ts'
 import type { Frame, Profile } from '../../../analysis/stacks/profile.ts'
 import { checkoutAround, isWithin } from '../../machine/files/read.ts'
 import { readText, unlessGone } from '../../machine/process-info.ts'
-import { filesIn } from './find-definitions.ts'
+import { filesIn, findDefinitions } from './find-definitions.ts'
 
 /** Says whether a frame lies in the repository. Undefined for a frame of another language, or if the repository has no code in that language. */
 type Test = (frame: Frame) => boolean | undefined
@@ -24,6 +24,8 @@ type Test = (frame: Frame) => boolean | undefined
 /** Folders in which tools put other people's code. */
 const INSTALLED = /(?:^|\/)(?:\.[^/]+|node_modules|site-packages|vendor|_deps|vcpkg_installed)\//
 const ENVIRONMENT_MARKERS = ['pyvenv.cfg', 'conda-meta']
+const C_SOURCE = /\.(?:c|cc|cpp|h|hpp)(?::|$)/
+const CGO_CALL = 'runtime.cgocall'
 const JVM_SOURCE = /\.(?:java|kt|scala)$/
 
 /** Call it while the members run. The result changes nothing if they run outside a git checkout. */
@@ -47,7 +49,9 @@ export function repositoryOwners(pids: readonly number[]): (profile: Profile) =>
   return (profile) => {
     // A script may also be measured from another folder than its own.
     const tests = profile.frames.some(ofScript) ? [ofScript, ...ofSources] : ofSources
+    const behindCgo = ownFunctionsInGo(profile.frames, roots)
     const originOf = (frame: Frame): Origin | undefined => {
+      if (behindCgo.has(frame)) return 'own'
       if (frame.layer === 'stdlib') return undefined
       if (ownObjects.has(frame.file)) return cxxOrigin(namespacesOf(frame.name)?.[0] ?? '')
       const [isOwn] = tests.flatMap((test) => test(frame) ?? [])
@@ -58,6 +62,15 @@ export function repositoryOwners(pids: readonly number[]): (profile: Profile) =>
       frame: (frame) => ({ ...frame, layer: originOf(frame) ?? frame.layer }),
     })
   }
+}
+
+/** A Go binary also has the C code of its runtime and of its dependencies, so only the sources tell which is the author's. */
+function ownFunctionsInGo(frames: readonly Frame[], roots: readonly string[]): Set<Frame> {
+  const binaries = new Set(frames.flatMap(({ name, file }) => (name === CGO_CALL ? file : [])))
+  const inC = frames.filter(({ name, file }) => binaries.has(file) && /^\w+$/.test(name))
+  const names = inC.map(({ name }) => name)
+  const places = Object.assign({}, ...roots.map((root) => findDefinitions(names, root)))
+  return new Set(inC.filter(({ name }) => C_SOURCE.test(places[name] ?? '')))
 }
 
 function isAuthorsFile(root: string, path: string): boolean {

@@ -59,7 +59,7 @@ export function liveSource(run: Run, members: Members, plannedMs?: number): Live
         doubts: [],
         unanswered: unansweredPings(),
         evidence: evidenceRows(packets?.evidence.entries ?? [], measurement),
-        probes: { table: probes.build(), intervalS: protocol.probeIntervalMs / 1000 },
+        probes: probes.build(),
       },
       sizes: clusterSizesOf(log.table.rows, addresses, { durationS, faults }),
       faults,

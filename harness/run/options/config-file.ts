@@ -14,7 +14,7 @@ import {
   refuse,
   setOptions,
 } from '../../machine/option.ts'
-import { withOwnNames, withScenario } from './scenario.ts'
+import { withScenario } from './scenario.ts'
 
 /** These options apply to a single call, so a file cannot set them. */
 const PER_CALL_OPTIONS = ['config', 'name', 'open', 'threshold']
@@ -45,8 +45,7 @@ export async function withConfigFile(
     )
     readOptions(fullTable, fromFile)
     const { threshold = [] } = given
-    const fromCaller = await withOwnNames(given, given['scenario'] ?? options['scenario'])
-    return { ...fromFile, ...fromCaller, threshold: [thresholds, threshold].flat() }
+    return { ...fromFile, ...given, threshold: [thresholds, threshold].flat() }
   } catch (error) {
     if (error instanceof UserError) refuse(`${path}: ${error.message}`, error.suggestion)
     const problem = systemCode(error) === 'ENOENT' ? 'there is no such file' : messageOf(error)
@@ -64,7 +63,7 @@ async function readConfig(path: string): Promise<z.infer<typeof configFile>> {
 /** Numbers become text, because in a file they have no implied unit. */
 function optionFor(table: OptionTable, key: string, value: unknown): [string, unknown][] {
   const names = Object.keys(table).filter((name) => !PER_CALL_OPTIONS.includes(name))
-  const name = names.find((one) => flagName(one) === key || table[one]?.aliases?.includes(key))
+  const name = names.find((one) => flagName(one) === key)
   if (name === undefined) {
     if (TERMINAL_KEYS.includes(key)) return []
     const closestName = closest(key.replace(/^--/, ''), names.map(flagName))

@@ -9,7 +9,6 @@ import {
   type Option,
   type OptionTable,
   refuse,
-  SCENARIO_PREFIX,
   share,
   text,
   type Values,
@@ -40,40 +39,19 @@ export const scenarioOptions = {
   ...builtInOptions,
 }
 
-/** No release has let a scenario declare these. Never add a name: a scenario's option wins over all our other flags. */
-const RESERVED_NAMES = ['scenario', 'nodes', 'duration', 'warmup', 'seed', 'out']
-
-/** Adds the options of a user's scenario to `table`. They come first, and a flag belongs to the first option that has it. */
+/** Adds the options of a user's scenario to `table`. `flags` has the names of further flags that the command takes. */
 export async function withScenario<Table extends OptionTable>(
   table: Table,
   scenario: unknown,
+  flags: readonly string[] = [],
 ): Promise<Table> {
-  const own = Object.entries(await declaredOptions(scenario))
-  const ownTable = Object.fromEntries(own.map(([name, option]) => [keyOf(name), option]))
-  return { ...ownTable, ...table, ...ownTable }
-}
-
-/** Gives the scenario each value of `input` whose name it declares. Callers do this before they read any option. */
-export async function withOwnNames(input: Input, scenario = input['scenario']): Promise<Input> {
-  const own = await declaredOptions(scenario)
-  const isOwn = (name: string): boolean => Object.hasOwn(own, name) && !(keyOf(name) in input)
-  return Object.fromEntries(
-    Object.entries(input).map(([name, value]) => [isOwn(name) ? keyOf(name) : name, value]),
-  )
-}
-
-/** The name of a scenario's option in a table and in its input. */
-function keyOf(name: string): string {
-  return name in builtInOptions ? name : SCENARIO_PREFIX + name
-}
-
-async function declaredOptions(scenario: unknown): Promise<OptionTable> {
-  if (typeof scenario !== 'string' || Object.hasOwn(SCENARIOS, scenario)) return {}
-  const options = optionsOf([[scenarioName(scenario), await findScenario(scenario)]])
-  const reservedName = RESERVED_NAMES.find((name) => name in options)
-  if (reservedName === undefined) return options
+  if (typeof scenario !== 'string' || Object.hasOwn(SCENARIOS, scenario)) return table
+  const own = optionsOf([[scenarioName(scenario), await findScenario(scenario)]])
+  const isTaken = (name: string): boolean => name in table || flags.includes(flagName(name))
+  const taken = Object.keys(own).find((name) => isTaken(name) && !(name in builtInOptions))
+  if (taken === undefined) return { ...table, ...own }
   return refuse(
-    `scenario ${scenario}: --${reservedName} is already a built-in flag`,
+    `scenario ${scenario}: --${flagName(taken)} is already a built-in flag`,
     'Give that option another name.',
   )
 }
@@ -137,7 +115,7 @@ async function scenarioValues(scenario: string, values: Input): Promise<Record<s
     )
   }
   const entries = Object.entries(options).flatMap(([name, shape]) => {
-    const [value, { min = 0, max }] = [values[keyOf(name)], shape]
+    const [value, { min = 0, max }] = [values[name], shape]
     if (typeof value !== 'number') return []
     if (min <= value && value <= (max ?? value)) return [[name, value]]
     const [low, high] = [min, max ?? min].map((bound) => format(bound, shape))

@@ -11,6 +11,7 @@ import { type protocolOptions, settingsRequest } from './protocol.ts'
 type Settings = Partial<
   Values<typeof protocolOptions> &
     Pick<RunOptions, 'transport' | 'nodes'> & {
+      readonly folder: string | undefined
       readonly set: readonly string[] | undefined
     }
 >
@@ -32,7 +33,7 @@ export async function openMeasured(
   const validatedSubject = await checkOwnSettings(spec, values, note)
   const own = validatedSubject?.run.simulator.own
   const subject = {
-    ...(await openSubject(spec, { ...settings, own, note })),
+    ...(await openSubject(spec, { ...settings, own, note, folder: values.folder })),
     ...(validatedSubject && {
       protocol: validatedSubject.protocol,
       guarantees: validatedSubject.guarantees,

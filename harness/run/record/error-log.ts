@@ -1,6 +1,5 @@
 /** Groups the warnings and errors in members' output by signature, in bounded memory. */
 
-import { formerLineSignature } from '../../../analysis/judgement/signatures/former-signatures.ts'
 import { lineSignature } from '../../../analysis/judgement/signatures/signature.ts'
 import { familyOf, isSameLogMessage } from '../../../analysis/judgement/signatures/varying-names.ts'
 import { levelInFields, levelInHeader } from '../../../analysis/readers/logs/member-level.ts'
@@ -15,7 +14,6 @@ export type LogSource = 'stdout' | 'stderr' | 'event'
 
 const SIGNATURES_PER_LEVEL_MAX = 50
 const MEMBERS_MAX = 20
-const FORMER_SIGNATURES_MAX = 20
 const SHAPES_MAX = 1000
 const LINE_CHARS_MAX = 1000
 /** A word that is followed by a value or preceded by a zero, as in `failed=0` or `0 errors`, is a statistic. */
@@ -33,10 +31,7 @@ const MEANINGFUL_DIGITS = /\b0(?= )|(?<=(?:level|severity)"?[:=] ?"?)\d/g
 const HEAD_WORDS = 3
 const SEVERITY = ['unknown', 'warn', 'error'] as const
 
-type Entry = Pick<MemberError, 'signature' | 'level'> & {
-  /** The signature that version 0.6.0 gave to the line. */
-  readonly former: string
-}
+type Entry = Pick<MemberError, 'signature' | 'level' | 'isGuessed'>
 
 /** Undefined if the line is no error. */
 function entryOf(line: string, source: LogSource): Entry | undefined {
@@ -48,13 +43,14 @@ function entryOf(line: string, source: LogSource): Entry | undefined {
   const stated = ofRecord ?? header?.level
   if (stated === 'info' || stated === 'debug') return undefined
   const { text } = asWarning(record)
-  const isError =
-    source === 'event' || LEVEL.test(text) || (source === 'stderr' && ERROR_WORDING.test(text))
-  const level = stated ?? (isError ? 'error' : 'unknown')
+  const isError = source === 'event' || LEVEL.test(text)
+  const isGuessed = !stated && !isError && source === 'stderr' && ERROR_WORDING.test(text)
+  const level = stated ?? (isError || isGuessed ? 'error' : 'unknown')
   if (level === 'unknown' && source === 'stdout') return undefined
   const message = ofRecord === undefined && header ? header.message : text
   const signature = lineSignature(quotable(message.replace(MEMBER_FIELD, '$1#')))
-  return signature === '' ? undefined : { signature, level, former: formerLineSignature(text) }
+  if (signature === '') return undefined
+  return { signature, level, ...(isGuessed && { isGuessed }) }
 }
 
 export class ErrorLog {
@@ -76,12 +72,10 @@ export class ErrorLog {
     if (error) add(error, 1, members)
   }
 
-  /** Removes the errors that the lines of a crash report were counted as. Returns what earlier versions called them. */
-  forget(lines: readonly string[]): string[] {
+  /** Removes the errors that the lines of a crash report were counted as. */
+  forget(lines: readonly string[]): void {
     const entries = lines.flatMap((line) => entryOf(line.slice(0, LINE_CHARS_MAX), 'stderr') ?? [])
     for (const { signature } of entries) this.#remove(signature)
-    const errors = entries.filter(({ level }) => level !== 'unknown')
-    return [...new Set(errors.flatMap(({ former, signature }) => [former, signature]))]
   }
 
   /** Most frequent first. */
@@ -93,16 +87,15 @@ export class ErrorLog {
   #errorFor(line: string, source: LogSource): MemberError | null | undefined {
     const entry = entryOf(line, source)
     if (entry === undefined) return null
-    const { signature, level, former } = entry
+    const { signature, level } = entry
     const sameLevel = [...this.#errors.values()].filter((one) => one.level === level)
     const error =
       this.#errors.get(signature) ??
       sameLevel.find((one) => isSameLogMessage(one.signature, signature)) ??
-      this.#insert({ signature, level, count: 0, members: [], example: quotable(line) }, sameLevel)
+      this.#insert({ ...entry, count: 0, members: [], example: quotable(line) }, sameLevel)
     if (error === undefined) return undefined
     if (SEVERITY.indexOf(level) > SEVERITY.indexOf(error.level))
       Object.assign(error, { level, example: quotable(line) })
-    addFormer(error, [former])
     return error
   }
 
@@ -115,9 +108,8 @@ export class ErrorLog {
       error.signature = family
       const relatives = sameLevel.filter(({ signature }) => isSameLogMessage(family, signature))
       error.example = relatives[0]?.example ?? error.example
-      for (const { signature, count, members, formerSignatures } of relatives) {
+      for (const { signature, count, members } of relatives) {
         add(error, count, members)
-        addFormer(error, formerSignatures ?? [signature])
         this.#remove(signature)
       }
     } else if (sameLevel.length >= SIGNATURES_PER_LEVEL_MAX && !this.#makeRoom(error, sameLevel)) {
@@ -149,10 +141,4 @@ function add(error: MemberError, count: number, members: readonly string[]): voi
   error.count += count
   if (error.members.length < MEMBERS_MAX)
     error.members = [...new Set([...error.members, ...members])].slice(0, MEMBERS_MAX)
-}
-
-function addFormer(error: MemberError, signatures: readonly string[]): void {
-  const all = new Set([...(error.formerSignatures ?? []), ...signatures])
-  all.delete(error.signature)
-  if (all.size > 0) error.formerSignatures = [...all].slice(0, FORMER_SIGNATURES_MAX)
 }

@@ -3,12 +3,15 @@
  * slow or its load changed. If that fails, a note says so and the run continues.
  */
 
+import { sum } from 'simple-statistics'
 import { summarizeLatency } from '../../../analysis/metrics/latency/summarize-latency.ts'
 import type { Distribution } from '../../../analysis/records/run-record.ts'
 import { UserError } from '../../machine/errors.ts'
+import { nowNs } from '../../machine/now-ns.ts'
+import { readTreeSchedules } from '../../machine/thread-times.ts'
 import { waitFor } from '../../machine/wait.ts'
 import { type BareRttPair, startBareRtt } from '../bare-rtt/measure-bare-rtt.ts'
-import { hasQuietWarmUp } from '../quiet-warm-up.ts'
+import { hasBaselineInWarmUp } from '../quiet-warm-up.ts'
 import type { Run } from '../run-state.ts'
 import type { Recorder } from './recorder.ts'
 
@@ -16,15 +19,17 @@ const GAP_MS = 50
 /** Each baseline takes a twentieth of the run, within these bounds. A median's interval needs six samples. */
 const SHARE_OF_RUN = 1 / 20
 const ROUNDS_MIN = 6
-const ROUNDS_MAX = 30
+const ROUNDS_MAX = 20
+const BUSY_CORES = 0.1
 
 export function baselineRecorder(run: Run): Recorder {
   const { durationMs, warmupMs, realtime, signal } = run.plan.options
-  const isQuiet = hasQuietWarmUp(run.plan.options)
+  const isQuiet = hasBaselineInWarmUp(run.plan.options)
   const roundsInBudget = Math.round((durationMs * SHARE_OF_RUN) / GAP_MS)
   const count = Math.min(ROUNDS_MAX, Math.max(ROUNDS_MIN, roundsInBudget))
   let pair: Promise<BareRttPair> | undefined
   let inWarmUp: Promise<Distribution | null> | undefined
+  let wasDisturbed = false
   let after: Distribution | null = null
 
   function start(): Promise<BareRttPair> {
@@ -52,6 +57,17 @@ export function baselineRecorder(run: Run): Recorder {
     }
   }
 
+  /** Busy members would change the result, and so an edit of their code would look like a change of the machine. */
+  async function measureBesideMembers(): Promise<Distribution | null> {
+    const usedNs = (): number =>
+      sum([...readTreeSchedules(run.pids).values()].map((one) => one.usedNs))
+    const [fromNs, beforeNs] = [nowNs(), usedNs()]
+    const result = await measure()
+    const cores = (usedNs() - beforeNs) / (nowNs() - fromNs)
+    wasDisturbed = result !== null && !run.plan.options.program.isOurs && cores > BUSY_CORES
+    return result
+  }
+
   return {
     async open() {
       run.resources.defer(stop)
@@ -74,7 +90,7 @@ export function baselineRecorder(run: Run): Recorder {
     },
     warmUp() {
       if (!isQuiet) return
-      inWarmUp = waitFor(Math.max(0, warmupMs - GAP_MS * count), signal).then(measure)
+      inWarmUp = waitFor(Math.max(0, warmupMs - GAP_MS * count), signal).then(measureBesideMembers)
       // `begin` throws the error.
       inWarmUp.catch(() => {})
     },
@@ -83,6 +99,7 @@ export function baselineRecorder(run: Run): Recorder {
     },
     part() {
       const before = run.bareRttBefore
+      if (wasDisturbed) return { bareRtt: after && { gapS: GAP_MS / 1000, before: null, after } }
       return { bareRtt: before && { gapS: GAP_MS / 1000, before, after } }
     },
   }

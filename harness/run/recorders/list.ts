@@ -13,6 +13,7 @@ import { capturesRecorder } from './captures.ts'
 import { cyclesRecorder } from './cycles.ts'
 import { earlyDeathsRecorder } from './early-deaths.ts'
 import { hostsRecorder } from './hosts.ts'
+import { lendingRecorder } from './lent-members.ts'
 import { membersRecorder } from './members.ts'
 import { networkRecorder, restingObserver, timelineRecorder } from './network.ts'
 import { nextComparisonRecorder } from './next-comparison.ts'
@@ -92,6 +93,8 @@ export function recordersFor(run: Run): Recorder[] {
     roundTrips,
     nextComparisonRecorder(run),
     viewsRecorder(run, packets),
+    lendingRecorder(run, packets),
+    { drain: async () => await options.program.confirmFiles?.() },
     // Network conditions also apply during the warm-up, where they explain deaths.
     isReal && options.weather === undefined && earlyDeathsRecorder(run),
   ]
@@ -106,7 +109,8 @@ function priorityRecorder(run: Run): Recorder {
   let lowered: Disposable | undefined
   const lower = (): void => {
     // Shielded members preempt the harness anyway.
-    if (run.shield === undefined) lowered = run.resources.use(deprioritizeBystanders())
+    if (run.shield === undefined && !run.plan.options.isUntimed)
+      lowered = run.resources.use(deprioritizeBystanders())
   }
   run.comeForward = () => {
     lowered?.[Symbol.dispose]()

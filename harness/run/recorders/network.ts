@@ -49,15 +49,18 @@ const BACKLOG_MS = 50
  * state that a decoder finds must stay in order with those that the members print.
  */
 export function restingObserver(run: Run): Recorder {
-  let hasRested = false
   return {
     async begin({ network, packetObserver }) {
       if (run.shield || packetObserver?.hasDecoded || network?.rest === undefined) return
-      hasRested = true
       // The run itself reports a failed network.
-      await network.rest().catch(() => {})
+      run.restObserver = async () => await network.rest?.().catch(() => {})
+      await run.restObserver()
     },
-    end: ({ cluster }) => hasRested && cluster.wait(BACKLOG_MS, run.stop),
+    end({ cluster }) {
+      const hasRested = run.restObserver !== undefined
+      run.restObserver = undefined
+      return hasRested && cluster.wait(BACKLOG_MS, run.stop)
+    },
   }
 }
 

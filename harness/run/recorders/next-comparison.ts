@@ -8,7 +8,7 @@ export function nextComparisonRecorder({ plan: { options, monitor } }: Run): Rec
   return {
     async explain() {
       if (monitor || options.program.isBuiltIn || options.program.isOurs) return
-      const { compareNeeds } = await import('../../subjects/building/build-of-run.ts')
+      const { compareNeeds } = await import('../../building/project/build-of-run.ts')
       const { typedCommand, checkout = '.' } = options.program
       needs = await compareNeeds(typedCommand === undefined ? checkout : '.', typedCommand)
     },

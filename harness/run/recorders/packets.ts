@@ -19,7 +19,7 @@ const COVERAGE_MIN = 0.95
 export interface PacketsRecorder extends Recorder {
   /** The statistics of the decoded packets. Undefined before `collect`, and if there are none. */
   witnessed(): Witnessed | undefined
-  /** Ends the observation before the members stop. Later packets are only paired. */
+  /** Ends the record's part of the observation before the members stop. */
   conclude(): void
 }
 
@@ -37,10 +37,7 @@ export function packetsRecorder(run: Run): PacketsRecorder {
   }
   return {
     witnessed: () => witnessed,
-    conclude() {
-      conclude()
-      run.packetObserver?.stopReporting()
-    },
+    conclude,
     attach({ packetObserver }) {
       run.packetObserver = packetObserver
       run.resources.defer(conclude)
@@ -101,18 +98,20 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
       advice: `${asSentence(probe)} counts are too low. For all cycles, give the adapter patterns.rtt or a decoder.`,
     })
   }
-  const { recognizedFormat, doubt, responseTimes } = observer
+  const { recognizedFormat, responseTimes, outcomes } = observer
   // The probes of the built-in subjects have been checked against their formats.
-  if (doubt && !program.isBuiltIn)
-    warnings.push(
-      doubtFinding(doubt, responseTimes.requestKinds, run.plan.options.durationMs / 1000),
-    )
+  const doubt =
+    observer.doubt && !program.isBuiltIn
+      ? doubtFinding(observer.doubt, responseTimes.requestKinds, run.plan.options.durationMs / 1000)
+      : undefined
+  if (doubt) warnings.push(doubt)
   const limits = {
     ...(withheld !== undefined && { rttWithheld: withheld }),
     ...(assumptions.length > 0 && { rttAssumptions: assumptions }),
     // Earlier releases inferred these RTTs, so scripts may expect the list.
     ...(recognizedFormat && { recognizedFormat, rttAssumptions: [] }),
     ...responseTimes,
+    ...(outcomes && doubt?.code !== 'probe-unproven' && { outcomes }),
   }
   if (statistics === undefined || isUnderstood(run, observer))
     return { ...limits, ...(measurement.reportedData.cycles && packetRtt && { packetRtt }) }

@@ -28,8 +28,6 @@ export interface Recorder {
   drain?(): Promise<void>
   /** Untimed work on the members of a complete run. Nothing that they do meanwhile may enter its metrics. */
   explain?(members: Members): Promise<void>
-  /** The same for work that needs members of its own. Those of the run have stopped, and their ports are free. */
-  explainAlone?(): Promise<void>
   /** The recorder's fields of the record while the run goes on, for the journal and the live page. */
   soFar?(): Partial<RunRecord>
   /** The recorder's fields of the record. A recovered run calls only the methods from here on. */

@@ -1,14 +1,14 @@
 /** Records what the members' threads do during each round trip. It has no findings, because its failure costs only the explanation. */
 
 import { sum } from 'simple-statistics'
-import type { Period } from '../../../analysis/metrics/latency/cause-observations.ts'
+import { lengthOf, type Period } from '../../../analysis/metrics/latency/cause-observations.ts'
 import type { RunTrace, Undivided } from '../../../analysis/records/round-trip-steps.ts'
 import { Divider } from '../../../analysis/round-trips/divider.ts'
-import type { ExchangeLog } from '../../../analysis/round-trips/legs.ts'
+import type { ExchangeLog, RoundTrip } from '../../../analysis/round-trips/legs.ts'
 import { largeStates, restsOnMost, whyNotTypical } from '../../../analysis/round-trips/typical.ts'
 import type { ProbeLog } from '../../cluster/packets/probe-log.ts'
+import { memberPid } from '../../cluster/processes/member-pid.ts'
 import { stepSpans } from '../../cluster/telemetry/step-spans.ts'
-import type { TrialSpec } from '../../cluster/trial-cluster.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { readProcess } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
@@ -18,6 +18,7 @@ import {
   type RecordedMember,
   SwitchRecorder,
 } from '../../machine/switches/switch-recorder.ts'
+import { NEVER, waitFor } from '../../machine/wait.ts'
 import { RoundTripLog } from '../record/round-trip-log.ts'
 import type { Run } from '../run-state.ts'
 import type { PacketsRecorder } from './packets.ts'
@@ -32,6 +33,8 @@ export interface RoundTripsRecorder extends Recorder {
 const PASS_MS = 1000
 /** Tracing takes about as long. */
 const LEAD_RUN_MS_MIN = 5000
+const LATE_PACKETS_MS = 5000
+const PACKETS_POLL_MS = 50
 const NO_PACKETS = 'the members’ packets were not captured'
 const NO_MATCH: Undivided = {
   reason: 'no probe had both its packets and its context switches recorded',
@@ -58,7 +61,6 @@ export function roundTripsRecorder(
   /** The reason to give if nothing is divided. A recovered run has none. */
   let obstacle: Undivided | undefined
   let trace: RunTrace = {}
-  let traceAlone: (() => Promise<RunTrace>) | undefined
   const pass = (exchanges: ExchangeLog, isEnd: boolean): void => {
     try {
       switches.read()
@@ -96,14 +98,7 @@ export function roundTripsRecorder(
       if (!isRecording || probes === undefined) return
       pass(probes.exchanges, true)
       if (formation?.kind === 'partial' && formation.isSilent) return
-      const traced = await traceMembers(run, log, packets, probes)
-      if (typeof traced === 'function') traceAlone = traced
-      else trace = traced
-    },
-    async explainAlone() {
-      if (traceAlone === undefined) return
-      run.phases.enter('tracing')
-      trace = await traceAlone()
+      trace = await traceMembers(run, log, packets, probes)
     },
     part: () => (trace.work ? { memberWork: trace.work } : {}),
     revise(record) {
@@ -130,13 +125,13 @@ function seeksLead({ plan: { options } }: Run): boolean {
   return isSingleRun === true && !program.isBuiltIn && durationMs >= LEAD_RUN_MS_MIN
 }
 
-/** Empty if there is nothing to explain. A function traces members of its own, once those of the run have stopped. */
+/** Empty if there is nothing to explain. */
 async function traceMembers(
   run: Run,
   log: RoundTripLog,
   packets: PacketsRecorder | undefined,
   probes: ProbeLog,
-): Promise<RunTrace | (() => Promise<RunTrace>)> {
+): Promise<RunTrace> {
   // A fault changes what members do, so the time after it does not stand for the run.
   if (run.faults.length > 0 || run.stop.aborted) return {}
   const { measurement, plan, sampler } = run
@@ -147,12 +142,13 @@ async function traceMembers(
   if (!seeksLead(run) && (typical === undefined || largeStates(typical).length === 0)) return {}
   using _priority = run.comeForward()
   packets?.conclude()
-  const { planUntimed, traceRun } = await import('../../profiles/round-trips/for-run.ts')
-  const members = answeringMembers(run, log)
+  run.packetObserver?.stopReporting()
+  const { traceRun } = await import('../../profiles/round-trips/for-run.ts')
+  const members = await answeringMembers(run, log)
   const usages = measurement.processes.flatMap((process) => sampler.usageOf(process) ?? [])
   const memberS = (members.length * durationMs) / 1000
   const cpuS = sum(usages.map((usage) => usage.cpuS)) / memberS
-  const tripsIn = (window: Period) => probes.flush().then(() => probes.exchanges.answersIn(window))
+  const tripsIn = (window: Period) => answersIn(probes, window, totalCount / durationMs)
   const cluster = { members, tripsIn }
   const options = {
     typical,
@@ -161,25 +157,21 @@ async function traceMembers(
     waitsAlone: typical !== undefined && log.typical.waitsAlone,
     earlier: log.divider,
     note: run.note,
+    onPlanned: (plannedMs: number) => run.phases.enter('tracing', plannedMs),
     signal: run.stop,
   }
-  const untimed = program.isBuiltIn
-    ? undefined
-    : await planUntimed(cluster, specAgain(run), options)
-  if (untimed !== undefined) return untimed
-  run.phases.enter('tracing')
-  return await run.whileTraced(() => traceRun({ start: async () => cluster }, options))
+  return await run.whileTraced(() => traceRun(cluster, options))
 }
 
-/** Another cluster like that of the run. */
-function specAgain({ plan, stop: signal, packetObserver }: Run): TrialSpec {
-  const { program, protocol, nodes, seed, basePort, updates } = plan.options
-  const [timedChoice] = packetObserver?.responseTimes.requestKinds ?? []
-  return {
-    ...{ program, protocol, nodes, seed, basePort, updates, signal },
-    recipe: plan.trial?.recipe.place ? plan.trial.recipe : undefined,
-    isVirtual: plan.scenario.world === 'virtual-network',
-    packets: { timedChoice },
+/** On a busy machine, the packets reach us seconds late. */
+async function answersIn(probes: ProbeLog, window: Period, perMs: number): Promise<RoundTrip[]> {
+  const expected = (perMs * lengthOf(window)) / 1e6
+  const endMs = performance.now() + LATE_PACKETS_MS
+  for (;;) {
+    await probes.flush()
+    const trips = probes.exchanges.answersIn(window)
+    if (trips.length >= Math.floor(expected / 2) || performance.now() >= endMs) return trips
+    await waitFor(PACKETS_POLL_MS, NEVER)
   }
 }
 
@@ -189,14 +181,16 @@ function runningMembers({ measurement }: Run): RecordedMember[] {
     .map(({ agent, process }) => ({ address: agent, pid: process.pid }))
 }
 
-/** `pid` is the process that answers. Behind a wrapper, that is not the member's first. */
+/** `pid` is the process that answers, or else the one that holds the port. Behind a wrapper, that is not the member's first. */
 function answeringMembers(
   run: Run,
   { answeringThreads }: RoundTripLog,
-): (RecordedMember & { readonly tid?: number; readonly pids: number[] })[] {
-  return runningMembers(run).map(({ address, pid: root }) => {
+): Promise<(RecordedMember & { readonly tid?: number; readonly pids: number[] })[]> {
+  const members = runningMembers(run).map(async ({ address, pid: root }) => {
     const tid = answeringThreads.get(address)
-    const pid = (tid && readProcess(tid)?.pid) || root
+    const answering = tid && readProcess(tid)?.pid
+    const pid = answering || (await memberPid({ address, process: { pid: root } })) || root
     return { address, pid, pids: [...new Set([pid, ...pidsOfTree(root)])], ...(tid && { tid }) }
   })
+  return Promise.all(members)
 }

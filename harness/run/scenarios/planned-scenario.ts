@@ -4,13 +4,12 @@ import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Loopback } from '../../../analysis/records/traffic.ts'
 import {
-  chooseNetwork,
+  completeRecipe,
   declaresLoopback,
   fallbackNote,
 } from '../../cluster/recipe/choose-network.ts'
-import { isVirtualIn, type Needs, type Recipe } from '../../cluster/recipe/recipe.ts'
+import type { CompleteRecipe, Needs, NetworkOption, Recipe } from '../../cluster/recipe/recipe.ts'
 import { refusePacketSizes } from '../../cluster/simulation/agent/simulated-network.ts'
-import { refuseUnmodelled } from '../../cluster/simulation/library/simulated-subject.ts'
 import { refuseUpdates } from '../../cluster/workload/update-options.ts'
 import { refuse } from '../../machine/option.ts'
 import { refuseOnWindows } from '../../machine/platform.ts'
@@ -28,6 +27,8 @@ import type { Need, Scenario } from './scenario.ts'
 
 type Backend = {
   readonly world: RunRecord['world']
+  /** Absent in a simulation. */
+  readonly recipe?: CompleteRecipe
   /** Set if `world` is `local`. */
   readonly loopback?: Loopback
   /** Says what is lost, if the machine refuses the namespaces that the members would have had. */
@@ -54,11 +55,8 @@ export type PlannedScenario = Backend & {
 const CONDITION_NEEDS: readonly Need[] = ['network', 'packet-sizes']
 const PROCESS_NEEDS: readonly Need[] = ['processes', 'key', 'name', 'advertise']
 
-/** `recipe` is the row that the run's cluster tries. */
-export async function plannedScenario(
-  run: RunOptions,
-  recipe: Recipe = {},
-): Promise<PlannedScenario> {
+/** `row` is the recipe that the run's cluster tries. */
+export async function plannedScenario(run: RunOptions, row?: Recipe): Promise<PlannedScenario> {
   const scenario = await scenarioOf(run)
   const name = scenarioName(run.scenario)
   refuseImpossible(name, scenario, run)
@@ -66,7 +64,7 @@ export async function plannedScenario(
   // A quoted command without events fails at its start instead, which a comparison counts against that side.
   if (run.program.observed === undefined)
     for (const { reports, purpose } of reportNeeds) requireReports(run.program, reports, purpose)
-  const backend = await backendOf(scenario, run, recipe)
+  const backend = await backendOf(scenario, run, row)
   refuseSharedProcess(backend, run)
   const declaredOptions = Object.entries(scenario.options ?? {})
   const { nodes, protocol } = run
@@ -111,23 +109,25 @@ async function scenarioOf({ scenario, peers }: Setup): Promise<Scenario> {
   return peers === undefined ? found : forPeers(found, peers)
 }
 
-async function backendOf(scenario: Scenario, run: RunOptions, recipe: Recipe): Promise<Backend> {
+async function backendOf(scenario: Scenario, run: RunOptions, row?: Recipe): Promise<Backend> {
   if (run.isSimulated) return { world: 'simulated' }
-  const isVirtual = wantsVirtualNetwork(scenario, run)
-  if (run.hosts !== undefined)
-    return { world: (isVirtual ?? !run.program.isOurs) ? 'virtual-network' : 'hosts' }
-  const choice = await chooseNetwork({
-    program: run.program,
-    isVirtual: isVirtual ?? isVirtualIn(recipe),
-    savesPackets: run.packets,
-  })
-  const { loopback, obstacle } = choice
+  const { program, nodes, basePort, packets: savesPackets } = run
+  const needs = {
+    nodes,
+    basePort,
+    hasOnePort: hasOnePort(run),
+    network: networkWanted(scenario, run),
+  }
+  const request = { ...needs, program, savesPackets, isRemote: run.hosts !== undefined }
+  const { obstacle, ...recipe } = await completeRecipe(request, row)
+  const { network: loopback } = recipe
+  if (loopback === 'hosts') return { world: 'hosts', recipe }
+  if (loopback === 'virtual') return { world: 'virtual-network', recipe }
   if (run.packets && loopback === 'uncaptured')
     refuse('--packets needs network namespaces or CAP_NET_RAW', obstacle?.advice)
-  if (loopback === undefined) return { world: 'virtual-network' }
   const missingRights = obstacle && (await allowance()).missing
-  const networkNote = fallbackNote(choice, !run.program.isOurs)
-  return { world: 'local', loopback, networkNote, missingRights }
+  const networkNote = fallbackNote({ loopback, ...(obstacle && { obstacle }) }, !run.program.isOurs)
+  return { world: 'local', recipe, loopback, networkNote, missingRights }
 }
 
 type NetworkSetup = Pick<
@@ -139,17 +139,20 @@ type NetworkSetup = Pick<
 export async function clusterNeeds(
   run: NetworkSetup & Pick<Needs, 'nodes' | 'basePort'>,
 ): Promise<Needs> {
-  const { nodes, basePort, hosts, peers, forwarding } = run
-  const isVirtual = wantsVirtualNetwork(await findScenario(run.scenario), run)
-  const hasOnePort = hosts !== undefined || peers !== undefined
-  return { nodes, basePort, hasOnePort, isVirtual: forwarding ? true : isVirtual }
+  const { nodes, basePort, forwarding } = run
+  const network = forwarding ? 'virtual' : networkWanted(await findScenario(run.scenario), run)
+  return { nodes, basePort, hasOnePort: hasOnePort(run), network }
+}
+
+function hasOnePort({ hosts, peers }: NetworkSetup): boolean {
+  return hosts !== undefined || peers !== undefined
 }
 
 /** Undefined if neither the user nor the scenario decides it. */
-function wantsVirtualNetwork(scenario: Scenario, run: NetworkSetup): boolean | undefined {
-  if (run.network !== undefined) return run.network === 'virtual'
+function networkWanted(scenario: Scenario, run: NetworkSetup): NetworkOption {
   const capturesOnHosts = run.packets === true && run.hosts !== undefined
-  return run.peers !== undefined || capturesOnHosts || disturbsPackets(scenario, run) || undefined
+  const needsVirtual = run.peers !== undefined || capturesOnHosts || disturbsPackets(scenario, run)
+  return run.network ?? (needsVirtual ? 'virtual' : undefined)
 }
 
 /** Whether the run needs a host for each member, and so cannot share a loopback interface. */
@@ -219,17 +222,10 @@ function refuseAmongPeers({ hosts, network = 'virtual', program, updates }: RunO
   }
 }
 
-function refuseUnsimulated(
-  needs: readonly Need[],
-  { isSimulated, simulator, weather: conditions }: RunOptions,
-): void {
-  const needsSizes = needs.includes('packet-sizes')
-  if (simulator !== undefined) {
-    refuseUnmodelled(simulator, { ...conditions, ...(needsSizes && { largerThanBytes: 0 }) })
-  } else if (isSimulated) {
-    if (needsSizes) refusePacketSizes()
-    refuseUnsupported(needs, [], 'simulated members')
-  }
+function refuseUnsimulated(needs: readonly Need[], { isSimulated, simulator }: RunOptions): void {
+  if (!isSimulated || simulator !== undefined) return
+  if (needs.includes('packet-sizes')) refusePacketSizes()
+  refuseUnsupported(needs, [], 'simulated members')
 }
 
 function refuseMisconfiguration({ needs = [] }: Scenario, run: RunOptions): void {

@@ -130,12 +130,8 @@ export interface Stage {
 
 /** The stage with the operations that only swimbench's own scenarios use. */
 export interface DrivenStage extends Stage {
-  /**
-   * `() => number`: the whole of --duration. The sum of `nowMs` and `leftMs` would lose any stall between the two calls.
-   * swimbench's stages always have it.
-   */
-  // biome-ignore lint/suspicious/noExplicitAny: no other type lets programs for 0.7.0 omit it and those for 0.8.0 call it
-  plannedMs?: any
+  /** The whole of --duration. The sum of `nowMs` and `leftMs` would lose any stall between the two calls. */
+  plannedMs(): number
   /** Returns false, and sends nothing, if the member is down or paused, has no updates, or has stopped reading its commands. */
   publish(member: Member, payload: string): boolean
   /** Makes the member call its library's API once, also while it is leaving. Returns false as `publish` does. */

@@ -2,10 +2,10 @@
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configFrom, type PresetName } from '../../../agent/protocol/presets.ts'
 import { CASE_MEMBERS, type Guarantees } from '../../../analysis/conformance/guarantees.ts'
+import { crateCommand, crateLibrary } from '../../building/libraries/crate.ts'
+import { libraryAdapter } from '../../building/libraries/library-adapter.ts'
 import { refuse } from '../../machine/option.ts'
 import type { Features, Member } from '../adapter.ts'
-import { crateCommand, crateLibrary } from '../building/crate.ts'
-import { libraryAdapter } from '../building/library-adapter.ts'
 import { builtIn } from '../from-adapter.ts'
 import { DETECTOR, detectionRange, phiThreshold } from './phi-accrual.ts'
 

@@ -1,5 +1,5 @@
 // A ring member on dskit's memberlist store, the gossip layer of Loki, Mimir and Tempo. It takes dskit's own
-// -memberlist.* flags and logs to stderr as those products do. Built with ../building/contract.go.
+// -memberlist.* flags and logs to stderr as those products do. Built with ../member-code/contract.go.
 package main
 
 import (

@@ -1,9 +1,9 @@
 /** Installs kinship next to our member program, where Python finds it first. */
 import { join } from 'node:path'
+import { readManifest } from '../../building/libraries/checkout.ts'
+import type { Library } from '../../building/libraries/library.ts'
+import { pipInstall, python } from '../../building/libraries/python.ts'
 import { copyFiles } from '../../machine/files/cached-folder.ts'
-import { readManifest } from '../building/checkout.ts'
-import type { Library } from '../building/library.ts'
-import { pipInstall, python } from '../building/python.ts'
 
 export const library: Library = {
   name: 'kinship',

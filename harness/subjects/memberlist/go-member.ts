@@ -17,7 +17,7 @@ export const JOIN_NOTE =
 
 const pprofSocket = ({ dataDir }: Member): string => `${dataDir}/pprof.sock`
 
-/** See ../building/pprof-socket.go. */
+/** See ../member-code/pprof-socket.go. */
 export const GO_PROFILES: Pick<Adapter, 'environment' | 'pprof'> = {
   environment: (member) => (member.isProfiled ? { SWIMBENCH_PPROF: pprofSocket(member) } : {}),
   pprof: pprofSocket,

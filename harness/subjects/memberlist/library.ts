@@ -1,13 +1,13 @@
 /** Builds the memberlist member, from Go modules or from Debian's source packages. */
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
+import { BuildError } from '../../building/libraries/build-failure.ts'
+import { copyCheckout } from '../../building/libraries/checkout.ts'
+import { go, goBuildOptions, goModule } from '../../building/libraries/go.ts'
+import { readDirectives } from '../../building/libraries/go-mod.ts'
+import type { Build, Library } from '../../building/libraries/library.ts'
 import type { Machine } from '../../machine/doctor/doctor-check.ts'
 import { writeWhole } from '../../machine/files/write.ts'
-import { BuildError } from '../building/build-failure.ts'
-import { copyCheckout } from '../building/checkout.ts'
-import { go, goBuildOptions, goModule } from '../building/go.ts'
-import { readDirectives } from '../building/go-mod.ts'
-import type { Build, Library } from '../building/library.ts'
 import { debianVersion } from '../versions.ts'
 
 export const MODULE = 'github.com/hashicorp/memberlist'

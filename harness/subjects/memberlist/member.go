@@ -1,5 +1,5 @@
 // A memberlist member for swimbench. It reports what the library tells its EventDelegate.
-// Built with ../building/contract.go.
+// Built with ../member-code/contract.go.
 package main
 
 import (

@@ -1,6 +1,7 @@
 /** HashiCorp's memberlist, the library under Serf, Consul and Nomad. A bare `memberlist` prefers Debian's copy. */
+
+import { libraryAdapter } from '../../building/libraries/library-adapter.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
-import { libraryAdapter } from '../building/library-adapter.ts'
 import { builtIn } from '../from-adapter.ts'
 import type { KnownImplementation } from '../implementation.ts'
 import { examineBothCopies, installedCopyNote } from '../installed-copy.ts'

@@ -1,5 +1,5 @@
 // Runs unmodified memberlist members on virtual time, through public interfaces only.
-// The protocol is in harness/cluster/simulation/library/README.md. Built with ../building/contract.go.
+// The protocol is in harness/cluster/simulation/library/README.md. Built with ../member-code/contract.go.
 package main
 
 import (

@@ -1,6 +1,6 @@
 /** memberlist on virtual time. The program is `simulator.go`. */
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
-import { goModule } from '../building/go.ts'
+import { goModule } from '../../building/libraries/go.ts'
 import { type Disagreement, disagreementWarnings, HEAVY_LOSS } from '../disagreements.ts'
 import type { LibrarySimulator } from '../simulator.ts'
 import { APPLICATION, library, MODULE } from './library.ts'

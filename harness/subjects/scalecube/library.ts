@@ -1,8 +1,8 @@
 /** Builds the scalecube member: its classes, and the jars that they need. */
 import { delimiter, join } from 'node:path'
-import { checkoutFiles, readManifest } from '../building/checkout.ts'
-import { downloadJars, java, verifyJars } from '../building/java.ts'
-import type { Library } from '../building/library.ts'
+import { checkoutFiles, readManifest } from '../../building/libraries/checkout.ts'
+import { downloadJars, java, verifyJars } from '../../building/libraries/java.ts'
+import type { Library } from '../../building/libraries/library.ts'
 
 const MEMBER = 'ScalecubeMember.java'
 const LOCK_FILE = 'jars.sha256'

@@ -1,6 +1,6 @@
 /** Builds the Serf member. */
-import { goModule } from '../building/go.ts'
-import type { Library } from '../building/library.ts'
+import { goModule } from '../../building/libraries/go.ts'
+import type { Library } from '../../building/libraries/library.ts'
 
 export const library: Library = {
   ...goModule('github.com/hashicorp/serf'),

@@ -1,4 +1,4 @@
-// A Serf member for swimbench. It reports the events on Serf's EventCh. Built with ../building/contract.go.
+// A Serf member for swimbench. It reports the events on Serf's EventCh. Built with ../member-code/contract.go.
 package main
 
 import (

@@ -1,6 +1,7 @@
 /** HashiCorp's Serf. A bare `serf` prefers an installed agent; `serf@…` is always the library in a member of ours. */
+
+import { libraryAdapter } from '../../building/libraries/library-adapter.ts'
 import { findProgram } from '../../machine/command.ts'
-import { libraryAdapter } from '../building/library-adapter.ts'
 import { type BuiltInAdapter, builtIn } from '../from-adapter.ts'
 import type { KnownImplementation } from '../implementation.ts'
 import { GO_MEMBER, JOIN_NOTE, RETRANSMIT_STEP } from '../memberlist/go-member.ts'

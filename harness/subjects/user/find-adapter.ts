@@ -1,12 +1,12 @@
 /** Users' adapters: in a file, or passed to the library as an object. */
 import { existsSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
+import { runStep } from '../../building/libraries/build-step.ts'
 import { maskCommand, maskOutput } from '../../machine/credentials.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import { requireUserModule } from '../../machine/user-module.ts'
 import type { Adapter, PrepareRequest } from '../adapter.ts'
-import { runStep } from '../building/build-step.ts'
 import { buildScript } from '../checked-build.ts'
 import { fromAdapter } from '../from-adapter.ts'
 import type { Implementation } from '../implementation.ts'
@@ -85,7 +85,7 @@ function adapterIn(path: string, at: string | undefined, folder?: string): Imple
   }
 }
 
-/** Runs an adapter's `build` in the user's own folder. Commits are built and cached by `measurements/building/`. */
+/** Runs an adapter's `build` in the user's own folder. Commits are built by `harness/building/`. */
 function withBuild(adapter: Adapter, cwd: string): Adapter {
   const { name, build } = adapter
   if (build === undefined) return adapter

@@ -7,10 +7,10 @@ import { basename } from 'node:path'
 import type { Readable } from 'node:stream'
 import { formatCount, plural } from '../../../analysis/formatting/format.ts'
 import { shellWord } from '../../../analysis/formatting/shell-word.ts'
-import { PastedText, unpasted } from '../../../analysis/readers/pasted-text.ts'
-import { Uncoloured } from '../../../analysis/readers/uncoloured.ts'
+import { unpasted } from '../../../analysis/readers/pasted-text.ts'
+import { PlainText } from '../../../analysis/readers/plain-text.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
-import { decodeText, TextNormalizer } from '../../../analysis/records/text-decoding.ts'
+import { decodeText } from '../../../analysis/records/text-decoding.ts'
 import { BpftraceParser } from '../../../analysis/syscalls/readers/bpftrace/bpftrace-parser.ts'
 import { PerfTraceParser } from '../../../analysis/syscalls/readers/perf-trace/perf-trace-parser.ts'
 import { SUMMARY_ROW } from '../../../analysis/syscalls/readers/perf-trace/summary-table.ts'
@@ -113,14 +113,11 @@ async function parseFile(
   let tool: TracingTool = 'strace'
   let parser: CaptureParser | undefined
   let isDamaged = false
-  const normalizer = new TextNormalizer()
-  const pasted = new PastedText({ countUnrecognized })
-  const parse = (bytes: Uint8Array) => {
-    if (bytes.length === 0) return
+  const plain = new PlainText({ countUnrecognized })
+  const parse = (text: string) => {
+    if (text === '') return
     if (parser === undefined) {
-      const head = Buffer.from(new Uncoloured().read(bytes.subarray(0, HEAD_BYTES))).toString(
-        'latin1',
-      )
+      const head = text.slice(0, HEAD_BYTES)
       if (head.startsWith(PERF_DATA)) {
         const advice = `For a CPU profile, use swimbench flamegraph. For perf trace record data, convert it first: perf trace -i ${shellWord(path)} -o trace.txt`
         refuse(`${nameOf(path)} is a binary perf recording`, advice)
@@ -129,20 +126,19 @@ async function parseFile(
       tool = format.tool
       parser = format.parser(sink, { tid, originS })
     }
-    parser.push(bytes)
+    parser.push(Buffer.from(text))
   }
   try {
     for await (const piece of captureBytes({ path, tid, ...file }, stdin)) {
       signal?.throwIfAborted()
-      parse(pasted.push(normalizer.push(piece)))
+      parse(plain.push(piece))
     }
   } catch (error) {
     if (!(error instanceof DamagedArchive)) throw error
     isDamaged = true
     warnings.push(damagedWarning(path, error))
   }
-  parse(pasted.push(normalizer.end()))
-  parse(pasted.end())
+  parse(plain.end())
   if (parser === undefined) {
     if (!isDamaged)
       warnings.push({ code: 'empty-file', message: `${nameOf(path)} is empty`, advice: null })
@@ -246,7 +242,7 @@ export type TracingTool = 'strace' | 'perf' | 'bpftrace'
 
 const PERF_LINE = /^ *(?:\d+[.,]\d+|\?) \( *(?:(?:\d+[.,]\d+ ms|\.\.\.) *)?\): /m
 
-/** `head` is the start of a capture, one character per byte. strace does not identify itself, so it is the default. */
+/** `head` is the start of a capture. strace does not identify itself, so it is the default. */
 export function formatOf(head: string): {
   readonly tool: TracingTool
   parser(sink: SyscallSink, options: StraceOptions): CaptureParser

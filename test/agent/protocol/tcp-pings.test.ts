@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { configFrom, configProblems, PRESETS } from '../../../agent/index.ts'
+import { configFrom, PRESETS } from '../../../agent/protocol/presets.ts'
 import { TCP_PINGS_MAX } from '../../../agent/protocol/tcp-pings.ts'
+import { configProblems } from '../../../agent/protocol/validate-config.ts'
 import { B, Bench, bare, C, D, SELF } from '../../support/bench.ts'
 
 /** A probe cycle at its probe timeout. */

@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict'
 import { EventEmitter, once } from 'node:events'
 import { describe, test } from 'node:test'
-import { type Agent, type AgentEvent, configFrom, createAgent } from '../../../agent/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
+import { configFrom } from '../../../agent/protocol/presets.ts'
+import { type Agent, createAgent } from '../../../agent/runtime/create-agent.ts'
 
 /** No wait for a CPU reaches these timeouts. */
 const config = configFrom('default', {

@@ -44,7 +44,7 @@ test('Prometheus gets buckets and descriptions, while OTLP gets exponential hist
   const first = buckets.findIndex(([, , count]) => count === '1')
   assert.deepEqual([buckets[first - 1][1], buckets[first][1]], ['0.0002', '0.0003'])
   assert.equal(page.match(/^# TYPE \w+ histogram$/gm).length, 4)
-  assert.equal(page.match(/^# HELP (?!.*description missing)/gm).length, 12)
+  assert.equal(page.match(/^# HELP (?!.*description missing)/gm).length, 11)
   assert.equal(duration.exponentialHistogram.dataPoints.length, 1)
   assert.deepEqual(problems, [])
 })

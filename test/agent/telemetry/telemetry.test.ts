@@ -307,7 +307,6 @@ test('metrics report RTT in fine buckets, traffic, members and dropped telemetry
     'swim.io': 'By',
     'swim.members': '{member}',
     'swim.local_health': '{score}',
-    'swim.local_health.ratio': '1',
     'swim.dissemination.queue': '{update}',
     'swim.telemetry.dropped': '{item}',
     'swim.telemetry.delay': 's',

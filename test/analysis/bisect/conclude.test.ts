@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { seededRandom } from '../../../agent/index.ts'
-import { conclude, standingOf } from '../../../analysis/bisect/conclude.ts'
+import { seededRandom } from '../../../agent/runtime/random.ts'
+import { conclude, locationOf } from '../../../analysis/bisect/conclude.ts'
 import {
   BISECTION_ALPHA,
   decideCommit,
@@ -111,9 +111,13 @@ function simulate(
   if (steps[0]?.verdict !== 'bad') return steps
   const distance = Math.log1p(steps[0].change ?? 0)
   for (;;) {
-    const { next } = standingOf({ commits: shas, steps })
+    const { next } = locationOf({ commits: shas, steps })
     if (next === undefined) return steps
-    steps.push(measure(next, (blocks, look) => decideCommit(blocks, distance, look)))
+    steps.push(
+      measure(1 + shas.findIndex(({ sha }) => sha === next), (blocks, look) =>
+        decideCommit(blocks, distance, look),
+      ),
+    )
   }
 }
 

@@ -4,7 +4,6 @@ import {
   countSought,
   decideRate,
   decideRateEnds,
-  failuresNamed,
   failuresToFollow,
   logEvidence,
 } from '../../../analysis/bisect/failure-search.ts'
@@ -36,31 +35,6 @@ test('a new failure is followed behind one that both ends always have, and its s
   const [good, bad] = [Array(8).fill(runWith('a')), Array(8).fill(runWith('a', 'b', 'c'))]
   assert.equal(namesOf(failuresToFollow(bad, good)), 'b')
   assert.deepEqual(countSought(good, ['b']), { runs: 8, failed: 0, others: 0 })
-})
-
-test("a signature of 0.6.0 that covers two bugs is narrowed to BAD's", () => {
-  const crash = (name) => ({
-    shown: [
-      {
-        kind: 'exit',
-        signature: `exited: overflow in ${name}`,
-        hasStack: true,
-        formerSignatures: ['exited: code 1'],
-      },
-    ],
-    isCutShort: true,
-  })
-  const followed = failuresNamed(
-    'exited: code 1',
-    [crash('publish')],
-    [crash('publish'), crash('receive')],
-  )
-  assert.equal(namesOf(followed), 'exited: overflow in receive')
-  assert.deepEqual(countSought([crash('publish')], [namesOf(followed)]), {
-    runs: 0,
-    failed: 0,
-    others: 1,
-  })
 })
 
 test('a run that fails in another way counts neither as passed nor as failed', () => {

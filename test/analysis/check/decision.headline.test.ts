@@ -14,7 +14,7 @@ const [CRASH, EXCUSED] = [caseOf('crash', 'passed'), caseOf('cut-link', 'not-gua
 for (const [cases, against, outcome, named] of [
   [[CRASH], undefined, 'passed', 'crash'],
   [[CRASH, EXCUSED], undefined, 'passed', 'crash cut-link'],
-  [[EXCUSED], undefined, 'unproven', 'cut-link --case'],
+  [[EXCUSED], undefined, 'inconclusive', 'cut-link --case'],
   [[CRASH, caseOf('cut-link', 'failed', 'known')], { name: 'main' }, 'passed', 'main cut-link'],
   [[CRASH, caseOf('cut-link', 'inconclusive')], undefined, 'inconclusive', 'cut-link'],
   [[CRASH, caseOf('cut-link', 'failed')], undefined, 'failed', 'cut-link --case cut-link'],

@@ -21,7 +21,7 @@ const attributed = (result, status) => caseOf(result, { against: { status, ...RA
 
 for (const [name, cases, more, ...expected] of [
   ['a passed case', [PASSED], {}, 'good', 'passed', 0],
-  ['no case', [], {}, 'attention', 'unproven', 0],
+  ['no case', [], {}, 'attention', 'inconclusive', 3],
   ['a fixed case', [attributed('passed', 'fixed')], against(), 'good', 'passed', 0],
   ['only a known failure', [attributed('failed', 'known')], against(), 'attention', 'unproven', 0],
   ['a failure that was never compared', [PASSED, caseOf('failed')], against(), 'bad', 'failed', 99],
@@ -43,8 +43,8 @@ for (const [name, cases, more, ...expected] of [
     [PASSED, random({ caveat: 'too few runs' })],
     {},
     'attention',
-    'unproven',
-    0,
+    'inconclusive',
+    3,
   ],
   [
     'usable runs of the random case alone',

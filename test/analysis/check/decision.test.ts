@@ -44,8 +44,8 @@ function checkOf(results, more = {}) {
 
 for (const [results, more, outcome, exitCode] of [
   [['passed', 'not-guaranteed', 'not-simulated'], {}, 'passed', 0],
-  [['not-guaranteed', 'not-guaranteed'], {}, 'unproven', 0],
-  [['passed'], { exits: [EXIT] }, 'unproven', 0],
+  [['not-guaranteed', 'not-guaranteed'], {}, 'inconclusive', 3],
+  [['passed'], { exits: [EXIT] }, 'inconclusive', 3],
   [['passed', 'inconclusive'], {}, 'inconclusive', 3],
   [['not-simulated'], {}, 'inconclusive', 3],
   [['inconclusive', 'failed'], {}, 'failed', 99],
@@ -123,7 +123,7 @@ test('a finding of its runs denies a check the ✓, and is in its headline', () 
       .map(decisionWith)
       .map(({ outcome, text }) => [outcome, /odd/.test(text)]),
     [
-      ['unproven', true],
+      ['inconclusive', true],
       ['passed', false],
     ],
   )

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { ChartOption, Json } from '../../../analysis/charts/chart.ts'
 import { LIGHT } from '../../../analysis/charts/palette.ts'
+import { renderSvg } from '../../../analysis/charts/render-svg.ts'
 import type { History, HistorySeries } from '../../../analysis/history/history.ts'
 import { chartIdOf, historyChart } from '../../../analysis/history/history-chart.ts'
-import { renderSvg } from '../../../analysis/index.ts'
 import {
   historyOf,
   metricNamed,

@@ -8,8 +8,9 @@ import { answerTo } from '../../support/answers.ts'
 
 const present = evidenceFor('instructions', 1)
 const missing = evidenceFor('allocations', 0)
-const GATES = ['exit', 'regression', 'inconclusive', 'failure']
-const answer = (evidence, findings, ...gates) => answerTo({ evidence, findings, gates }, ...gates)
+const exitCodes = (mark) => ({ lenient: mark === 'bad' ? 99 : 0, strict: mark === 'bad' ? 99 : 3 })
+const answer = (evidence, findings, ...gates) =>
+  answerTo({ evidence, findings, exitCodes }, ...gates)
 
 test('the absence of findings is not enough for a ✓', () => {
   assert.deepEqual(answer([], []), ['attention', 0])
@@ -47,45 +48,13 @@ test('without a usable run, nothing else is named as missing', () => {
   assert.equal(sentence, 'Missing evidence: a usable run of the base')
 })
 
-test('without a usable run every gate fails, and a proven failure keeps its code', () => {
-  const codesOf = (finding, gate) => answer([usableRun(0)], [finding], gate).slice(1)
-  assert.deepEqual(codesOf(false, 'regression'), [0, 1])
-  assert.deepEqual(codesOf('inconclusive', 'inconclusive'), [0, 1])
-  assert.deepEqual(codesOf('exit', 'exit'), [0, 99])
-  assert.deepEqual(codesOf('stopped', 'exit'), [130, 130])
-})
-
-test('only a missing run fails the gates, and one of two is enough for that', () => {
-  const codeOf = (...evidence) => answer(evidence, [], 'exit')[2]
-  assert.deepEqual(
-    [
-      codeOf(usableRun(1), missing),
-      codeOf(usableRun(1), usableRun(0)),
-      codeOf(missing, usableRun(0)),
-    ],
-    [0, 1, 1],
-  )
-})
-
-test('a finding gives its code under its own gate, any gate or always', () => {
-  const answerWith = (...findings) => answer([present], findings, 'exit', 'regression')
-  assert.deepEqual(answerWith('exit'), ['bad', 0, 99, 0])
-  assert.deepEqual(answerWith('not-compared'), ['bad', 0, 1, 1])
-  assert.deepEqual(answerWith('no-culprit'), ['attention', 3, 3, 3])
-  assert.deepEqual(answerWith('no-culprit', 'exit'), ['bad', 3, 99, 3])
-})
-
-test('a finding keeps its mark, but not its code, beside one that may have caused it', () => {
-  assert.deepEqual(answer([present], ['exit', 'network-lost'], 'exit'), ['bad', 0, 0])
-})
-
 test('several gates give the highest of their codes', () => {
-  const decision = decide({ evidence: [], findings: ['inconclusive', 'regression'], gates: GATES })
+  const decision = decide({ evidence: [], exitCodes })
   assert.deepEqual(
-    [[], ['inconclusive'], ['inconclusive', 'regression'], ['unknown']].map((gates) =>
+    [[], ['lenient'], ['strict', 'lenient'], ['unknown']].map((gates) =>
       exitCodeUnder(decision, gates),
     ),
-    [0, 3, 99, 0],
+    [0, 0, 3, 0],
   )
 })
 
@@ -93,14 +62,13 @@ test('a ✓ needs all evidence and no finding with an effect, and passes every g
   const evidence = fc.constantFrom(present, present, missing, usableRun(0))
   const findings = fc.subarray([...FINDING_KINDS], { maxLength: 2 })
   const property = fc.property(fc.array(evidence, { maxLength: 3 }), findings, (seen, found) => {
-    const [mark, ...codes] = answer(seen, found, ...GATES)
+    const [mark, ...codes] = answer(seen, found, 'lenient', 'strict')
     const isClean = found.every((code) => effectOf(code) === 'none')
     assert.equal(
       mark === 'good',
       seen.length > 0 && seen.every((one) => one === present) && isClean,
     )
-    if (mark === 'good') assert.deepEqual(codes, [0, 0, 0, 0, 0])
-    if (mark === 'bad') assert.notEqual(codes.at(-1), 0)
+    assert.deepEqual(codes, { good: [0, 0, 0], attention: [0, 0, 3], bad: [0, 99, 99] }[mark])
   })
   fc.assert(property, { seed: 1, numRuns: 500 })
 })

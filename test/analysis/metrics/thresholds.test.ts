@@ -26,6 +26,19 @@ const isMet = (text: string, record = shownRun()) =>
   checkThresholds(record, [threshold(text)])[0]?.isMet
 
 describe('a threshold', () => {
+  test("on the RTT is missed if the timed replies may not be the program's", () => {
+    const metWith = (code, text = 'rtt.p50<1s') =>
+      isMet(text, { ...shownRun(), warnings: [{ code, message: code, advice: null }] })
+    assert.deepEqual(
+      [
+        metWith('timed-request'),
+        metWith('probe-unproven'),
+        metWith('probe-unproven', 'cpu.perAgent<100%'),
+      ],
+      [true, false, true],
+    )
+  })
+
   test('has its limit in the base unit of its metric', () => {
     const limits = {
       'rtt.p99<1ms': 0.001,
@@ -49,13 +62,6 @@ describe('a threshold', () => {
       const limit = unit === 'per-second' ? '1/s' : units[unit]
       assert.equal(threshold(`${id}>=${limit}`).metric, id)
     }
-  })
-
-  test('accepts the former name of a metric', () => {
-    assert.deepEqual(threshold('floor.p50<1ms'), {
-      ...threshold('bareRtt.p50<1ms'),
-      text: 'floor.p50<1ms',
-    })
   })
 
   test('on a metric that the implementation does not report is missed, with that reason', () => {

@@ -53,7 +53,6 @@ describe('a threshold that a run can only miss', () => {
     })
     assert.equal(found(['detection.all<10s'], { crashS: 6 }), undefined)
     assert.equal(found(['detection.all<10s'], { isInteractive: true }), undefined)
-    assert.equal(found(['detection.all<10s'], { isPlayedWith: true }), undefined)
     assert.match(found(['bareRtt.p50<1ms'], { bareRtt: false })?.advice ?? '', /--no-bare-rtt/)
   })
 

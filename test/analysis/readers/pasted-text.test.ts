@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { parseSampleText } from '../../../analysis/compare/samples/sample-text.ts'
-import { PastedText, unpasted } from '../../../analysis/readers/pasted-text.ts'
+import { parseSamples } from '../../../analysis/compare/samples/parse-samples.ts'
+import { unpasted } from '../../../analysis/readers/pasted-text.ts'
+import { PlainText } from '../../../analysis/readers/plain-text.ts'
 
 const TRACE = `1 sendto(3, "ping"..., 4, 0x10) = 4 <0.000040>
 1 --- SIGCHLD {si_pid=2} ---
@@ -22,10 +23,10 @@ const PASTES = {
 }
 
 function inChunks(text, size) {
-  const [bytes, pasted, pieces] = [Buffer.from(text), new PastedText(), []]
+  const [bytes, pasted, pieces] = [Buffer.from(text), new PlainText(), []]
   for (let at = 0; at < bytes.length; at += size)
     pieces.push(pasted.push(bytes.subarray(at, at + size)))
-  return Buffer.concat([...pieces, pasted.end()]).toString()
+  return [...pieces, pasted.end()].join('')
 }
 
 describe('pasted text', () => {
@@ -55,7 +56,7 @@ describe('pasted text', () => {
 
   test('may be a list of samples', () => {
     for (const text of ['```\n1.5\u200b\n−2\n```', '[1.5,\u00a0-2]'])
-      assert.deepEqual(parseSampleText(text).lists, [[1.5, -2]])
+      assert.deepEqual(parseSamples(text, {}).chosen?.lists, [[1.5, -2]])
   })
 })
 

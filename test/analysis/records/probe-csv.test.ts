@@ -29,14 +29,14 @@ describe('probes as CSV', () => {
           builder.append({ ...one, outcome }, cycles)
         }
         const table = builder.build()
-        const { probes, problems } = parseProbeTable(formatProbeTable(table))
+        const { probes, problems } = parseProbeTable([...formatProbeTable(table)].join(''))
         assert.deepEqual(problems, [])
         assert.deepEqual(probes, table)
       }),
     )
   })
 
-  test('are read the same in chunks', () => {
+  test('have a column of weights only if they need it', () => {
     const builder = new ProbeTableBuilder()
     for (let cycle = 0; cycle < 50; cycle += 1) {
       const times = { intendedAtS: cycle, sentAtS: cycle + 1e-6, answerS: 1e-4 }
@@ -45,7 +45,7 @@ describe('probes as CSV', () => {
     const table = builder.build()
     const text = [...formatProbeTable(table)].join('')
     assert.ok(text.startsWith(`${PROBE_CSV_HEADER}\n`), 'no column more than needed')
-    const { probes } = parseProbeTable(text.match(/[\s\S]{1,7}/g) ?? [])
+    const { probes } = parseProbeTable(text)
     assert.deepEqual(probes, table)
     assert.equal(PROBE_OUTCOMES[probes.outcome[49] ?? 0], 'acked-indirect')
   })

@@ -1,12 +1,8 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import {
-  type Document,
-  plainText,
-  recordedDocument,
-  renderPage,
-  type Table,
-} from '../../../analysis/index.ts'
+import { type Document, plainText, type Table } from '../../../analysis/documents/document.ts'
+import { renderPage } from '../../../analysis/documents/render/page.ts'
+import { recordedDocument } from '../../../analysis/report/recorded-document.ts'
 import { NO_ASSETS } from '../../support/no-assets.ts'
 import { sampleView } from '../../support/sample-comparison.ts'
 import { samplePerfStat } from '../../support/sample-perf-stat.ts'

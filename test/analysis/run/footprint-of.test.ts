@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { TOO_FEW_MESSAGES } from '../../../analysis/metrics/inference/cycles-by-time.ts'
 import { runFootprint } from '../../../analysis/records/run-footprint.ts'
 import { footprintOf } from '../../../analysis/run/footprint-of.ts'
 import { sampleRun } from '../../support/sample-run.ts'
@@ -22,23 +21,14 @@ test('a steady run gives its timed kind, and the rate and the load of one member
   assert.deepEqual(runFootprint.parse(footprint), {
     timed: KIND,
     rtt: { p50S: 0.001, sha: 'abc' },
-    perMember: { samplesPerS: 0.2, cores: 0.5, rssBytes: 1024 },
+    perMember: { cores: 0.5 },
   })
   assert.equal(footprintOf({ ...SAMPLE, faults: [{ kind: 'crash' }] }), undefined)
 })
 
-test('the lack of an RTT is kept only if the run was long enough, and could capture packets', () => {
-  const isKept = (rttWithheld: string, durationS: number, loopback?: string): boolean =>
-    footprintOf({ ...SAMPLE, rtt: null, rttWithheld, durationS, measuredUnder: { loopback } }).timed
-      ?.withheld === rttWithheld
-  assert.deepEqual(
-    [
-      isKept('only gossip', 10),
-      isKept('only gossip', 5),
-      isKept(TOO_FEW_MESSAGES, 30),
-      isKept(TOO_FEW_MESSAGES, 10),
-      isKept('no capture', 30, 'uncaptured'),
-    ],
-    [true, false, true, false, false],
-  )
+test('the lack of an RTT is not kept, and is ignored where an earlier release kept it', () => {
+  const untimed = { ...SAMPLE, rtt: null, rttWithheld: 'only gossip', durationS: 30 }
+  assert.equal(footprintOf(untimed).timed, undefined)
+  const stored = { timed: { withheld: 'only gossip' }, perMember: { cores: 0.5 } }
+  assert.deepEqual(runFootprint.parse(stored), { ...stored, timed: undefined })
 })

@@ -61,7 +61,7 @@ test('only a lone member, and one among scripted peers, needs no probe cycle', (
   )
 })
 
-test('--fail-on failure fails every ✗, and no !', () => {
+test('--fail-on failure exits with 99 for a ✗, and with 1 for a !', () => {
   const codeOf = (kind) => answerToQuestion(questionOf(flawed(kind)), 'failure')[2]
   assert.deepEqual(
     [
@@ -73,7 +73,7 @@ test('--fail-on failure fails every ✗, and no !', () => {
       'false-suspicions',
       'instrument-failed',
     ].map(codeOf),
-    [99, 99, 99, 99, 130, 0, 1],
+    [99, 99, 99, 99, 130, 1, 1],
   )
 })
 

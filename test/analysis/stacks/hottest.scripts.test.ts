@@ -1,8 +1,8 @@
 /** The own code of a Node.js member. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { parsePerfScript } from '../../../analysis/index.ts'
 import { viewOf } from '../../../analysis/profiles/metrics/report-profiles.ts'
+import { parsePerfScript } from '../../../analysis/profiles/readers/perf-script.ts'
 
 /** Each stack is innermost first. */
 function ownShares(...stacks: string[][]) {

@@ -107,7 +107,7 @@ describe('change points', () => {
   })
 
   test('are exact for a step without noise, and absent from an empty series', () => {
-    assert.deepEqual(changePoints([1, 1, 1, 1, 2, 2, 2, 2]), [{ index: 4, range: [4, 4], p: 0 }])
+    assert.deepEqual(changePoints([1, 1, 1, 1, 2, 2, 2, 2]), [{ index: 4, p: 0 }])
     assert.deepEqual(
       [changePoints([]), changePoints([1]), changePoints([5, 5, 5, 5])],
       [[], [], []],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { seededRandom } from '../../../agent/index.ts'
+import { seededRandom } from '../../../agent/runtime/random.ts'
 import { estimateRate } from '../../../analysis/statistics/event-rate.ts'
 
 const near = (value: number | undefined, expected: number) =>

@@ -3,8 +3,9 @@
  * `npm run bench -- agreement/own-agent`, three minutes on an idle machine.
  */
 import { parseArgs } from 'node:util'
-import { configFrom } from '../../../agent/index.ts'
-import { formatDuration, type RunRecord } from '../../../analysis/index.ts'
+import { configFrom } from '../../../agent/protocol/presets.ts'
+import { formatDuration } from '../../../analysis/formatting/format.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { estimateMean } from '../../../analysis/statistics/student-t.ts'
 import { recordRun } from '../../../harness/run/run.ts'
 import type { RunOptions } from '../../../harness/run/run-options.ts'

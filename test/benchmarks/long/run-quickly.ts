@@ -5,7 +5,7 @@
  */
 import { extname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { configFrom } from '../../../agent/index.ts'
+import { configFrom } from '../../../agent/protocol/presets.ts'
 import { recordRun } from '../../../harness/run/run.ts'
 import { ownAgent } from '../../../harness/subjects/own-agent.ts'
 

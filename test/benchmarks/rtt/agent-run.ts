@@ -1,7 +1,9 @@
 /** Runs the built-in agents as `swimbench run` does, and also measures the CPU time of their threads. */
 import { join } from 'node:path'
-import { configFrom, configProblems, type ProtocolConfig } from '../../../agent/index.ts'
-import { type ProbeTable, rowsWith } from '../../../analysis/index.ts'
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { configFrom } from '../../../agent/protocol/presets.ts'
+import { configProblems } from '../../../agent/protocol/validate-config.ts'
+import { type ProbeTable, rowsWith } from '../../../analysis/records/probe-table.ts'
 import type { Spectator } from '../../../harness/run/live/spectator.ts'
 import { recordRun } from '../../../harness/run/run.ts'
 import type { RunOptions, RunProgress } from '../../../harness/run/run-options.ts'

@@ -2,7 +2,7 @@
  * Times plain pings, which are acked before the protocol sees them, beside pings that take the whole path because they
  * carry a trace context. Both clusters run at once, so that machine noise affects both.
  */
-import { formatDuration } from '../../../analysis/index.ts'
+import { formatDuration } from '../../../analysis/formatting/format.ts'
 import { runAgents } from './agent-run.ts'
 import { rank } from './round-trips.ts'
 import { ratioOfRounds } from './spread.ts'

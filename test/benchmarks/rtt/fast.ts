@@ -2,7 +2,7 @@
  * Checks whether four agents keep up with a thousand probes per second, at normal and at real-time priority. As a
  * baseline, four C programs that only wake up at that rate first show how many cycles the machine itself makes them skip.
  */
-import { formatCount, formatDuration, formatPercent } from '../../../analysis/index.ts'
+import { formatCount, formatDuration, formatPercent } from '../../../analysis/formatting/format.ts'
 import type { ToldRecord } from '../../support/told-record.ts'
 import { runAgents } from './agent-run.ts'
 import { skippedInC } from './c-program.ts'

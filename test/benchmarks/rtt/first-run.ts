@@ -5,13 +5,10 @@
 import { readdir, readFile } from 'node:fs/promises'
 import { findPackageJSON } from 'node:module'
 import { dirname, join } from 'node:path'
-import { seededRandom } from '../../../agent/index.ts'
-import {
-  type Distribution,
-  formatDuration,
-  parseRunRecord,
-  summarizeLatency,
-} from '../../../analysis/index.ts'
+import { seededRandom } from '../../../agent/runtime/random.ts'
+import { formatDuration } from '../../../analysis/formatting/format.ts'
+import { summarizeLatency } from '../../../analysis/metrics/latency/summarize-latency.ts'
+import { type Distribution, parseRunRecord } from '../../../analysis/records/run-record.ts'
 import { deprioritizeBystanders } from '../../../harness/machine/bystanders.ts'
 import { collectGarbage } from '../../../harness/machine/collect-garbage.ts'
 import { runCommand } from '../../../harness/machine/command.ts'

@@ -2,10 +2,12 @@
  * Floods an agent with pings from one peer. Measures its answer rate against an echo server in C, and checks that no
  * member is suspected or lost during the flood.
  */
-import { type AgentEvent, configFrom, seededRandom } from '../../../agent/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
+import { configFrom } from '../../../agent/protocol/presets.ts'
+import { seededRandom } from '../../../agent/runtime/random.ts'
 import { clusterKeys } from '../../../agent/wire/cluster-keys.ts'
 import { encodeMessage } from '../../../agent/wire/codec.ts'
-import { formatCount } from '../../../analysis/index.ts'
+import { formatCount } from '../../../analysis/formatting/format.ts'
 import { ProcessCluster } from '../../../harness/cluster/processes/process-cluster.ts'
 import { Receiver } from '../../../harness/cluster/telemetry/receiver.ts'
 import { takePorts } from '../../../harness/machine/ports.ts'

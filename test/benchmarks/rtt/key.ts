@@ -2,8 +2,8 @@
  * Measures how much datagram authentication adds to the RTT, by comparing normal agents with agents whose tags are all
  * zeros. Both clusters run at once, so that machine noise affects both.
  */
-import { agentEntry } from '../../../agent/index.ts'
-import { formatDuration } from '../../../analysis/index.ts'
+import { agentEntry } from '../../../agent/entry.ts'
+import { formatDuration } from '../../../analysis/formatting/format.ts'
 import { ownAgent } from '../../../harness/subjects/own-agent.ts'
 import { runAgents } from './agent-run.ts'
 import { rank } from './round-trips.ts'

@@ -1,5 +1,5 @@
 /** Runs a large cluster with the default preset, and measures its false positives, CPU and memory. */
-import { formatBytes, formatDuration, formatPercent } from '../../../analysis/index.ts'
+import { formatBytes, formatDuration, formatPercent } from '../../../analysis/formatting/format.ts'
 import { runAgents } from './agent-run.ts'
 import { atMost, printTargets } from './targets.ts'
 

@@ -3,8 +3,9 @@
  * local program that reads the event stream, and a local Chromium that displays the page.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { seededRandom } from '../../../agent/index.ts'
-import { formatDuration, type ProbeTable, rowsWith } from '../../../analysis/index.ts'
+import { seededRandom } from '../../../agent/runtime/random.ts'
+import { formatDuration } from '../../../analysis/formatting/format.ts'
+import { type ProbeTable, rowsWith } from '../../../analysis/records/probe-table.ts'
 import { startCommand } from '../../../harness/machine/command.ts'
 import { LivePage } from '../../../harness/run/live/live-page.ts'
 import { launchChromium } from '../../support/chromium.ts'

@@ -3,14 +3,14 @@
  * transports. Each round runs them in random order, so that drift of the machine affects all of them alike.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { seededRandom } from '../../../agent/index.ts'
+import { seededRandom } from '../../../agent/runtime/random.ts'
 import {
   formatDuration,
   formatInterval,
   formatPercent,
-  summarizeLatency,
-} from '../../../analysis/index.ts'
+} from '../../../analysis/formatting/format.ts'
 import { Ranked } from '../../../analysis/metrics/latency/ranked.ts'
+import { summarizeLatency } from '../../../analysis/metrics/latency/summarize-latency.ts'
 import { measureBareRtt } from '../../../harness/run/bare-rtt/measure-bare-rtt.ts'
 import type { RunOptions } from '../../../harness/run/run-options.ts'
 import { type AgentRun, runAgents } from './agent-run.ts'

@@ -4,12 +4,12 @@
  */
 import { createReadStream } from 'node:fs'
 import { createInterface } from 'node:readline'
-import { SyscallSummary } from '../../../analysis/index.ts'
+import { SyscallSummary } from '../../../analysis/syscalls/metrics/summarize.ts'
 import { readCapture } from '../../../harness/syscalls/files/read-capture.ts'
 
 export const READERS = {
   scanner: { about: 'our scanner', read: scan },
-  summary: { about: 'our scanner and everything analyze-trace tells', read: summarize },
+  summary: { about: 'our scanner and everything trace-syscalls tells', read: summarize },
   loop: { about: 'readline, for await, regular expressions', read: loop },
   events: { about: "readline, on('line'), regular expressions", read: events },
 } as const

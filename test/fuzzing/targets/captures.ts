@@ -1,12 +1,9 @@
 /** Fuzz targets for system call captures. Every line must be accounted for, however the input is chunked. */
 import assert from 'node:assert/strict'
-import {
-  BpftraceParser,
-  type CaptureParser,
-  PerfTraceParser,
-  StraceParser,
-  type SyscallSink,
-} from '../../../analysis/index.ts'
+import { BpftraceParser } from '../../../analysis/syscalls/readers/bpftrace/bpftrace-parser.ts'
+import { PerfTraceParser } from '../../../analysis/syscalls/readers/perf-trace/perf-trace-parser.ts'
+import { StraceParser } from '../../../analysis/syscalls/readers/strace/strace-parser.ts'
+import type { CaptureParser, SyscallSink } from '../../../analysis/syscalls/readers/syscall.ts'
 import { formatOf } from '../../../harness/syscalls/files/read-capture.ts'
 import { CollectedCalls } from '../../support/collected-calls.ts'
 import { inPieces } from '../../support/in-pieces.ts'

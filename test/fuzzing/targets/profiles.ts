@@ -4,16 +4,8 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { parseCallgrind } from '../../../analysis/cost/readers/parse-callgrind.ts'
-import {
-  encodePprof,
-  foldedStacks,
-  type Profile,
-  parseFolded,
-  parsePerfScript,
-  parsePerfStat,
-  parseProfLog,
-  speedscopeJson,
-} from '../../../analysis/index.ts'
+import { parsePerfStat } from '../../../analysis/perf-stat/parse-perf-stat.ts'
+import { foldedStacks, parseFolded } from '../../../analysis/profiles/readers/folded.ts'
 import { parseGoroutineText } from '../../../analysis/profiles/readers/goroutine-text.ts'
 import { parseJsonProfile } from '../../../analysis/profiles/readers/json-profile.ts'
 import { parseJvmStacks } from '../../../analysis/profiles/readers/jvm-stacks.ts'
@@ -21,8 +13,13 @@ import {
   memoryTreeProfiles,
   parseMemoryTree,
 } from '../../../analysis/profiles/readers/memory-tree.ts'
+import { parsePerfScript } from '../../../analysis/profiles/readers/perf-script.ts'
+import { encodePprof } from '../../../analysis/profiles/readers/pprof.ts'
 import { parsePprof } from '../../../analysis/profiles/readers/pprof-reader.ts'
+import { parseProfLog } from '../../../analysis/profiles/readers/prof-log.ts'
+import { speedscopeJson } from '../../../analysis/profiles/readers/speedscope.ts'
 import { perfStatReport } from '../../../analysis/records/perf-stat-report.ts'
+import type { Profile } from '../../../analysis/stacks/profile.ts'
 import { PERF_STAT_CSV } from '../../support/sample-perf-stat.ts'
 import { fileText, type Target, target, withLines } from '../target.ts'
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { METRICS, type RunRecord } from '../../../analysis/index.ts'
+import { METRICS } from '../../../analysis/metrics/catalogue.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { blockDifferences } from '../../../harness/bisect/judge-blocks.ts'
 import { sampleRun } from '../../support/sample-run.ts'
 

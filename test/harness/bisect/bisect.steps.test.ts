@@ -114,24 +114,23 @@ const PINGS = {
   tail: { p95: 1, p99: 1, max: 1 },
 }
 
-test("a commit is only doubtfully good if more of its messages are unpaired than of GOOD's", async () => {
-  const hasDoubt = async (p50: number, unpairedShare: number) => {
-    const inferred = { requestKinds: [PINGS], rttAssumptions: ['probe', 'gossip'] }
-    const script: Script = ({ name }) =>
-      name.includes('candidate')
-        ? { ...withRtt(p50), ...inferred, unpairedShare }
-        : { ...withRtt(1), ...inferred, unpairedShare: 0.3 }
-    const {
-      outcome,
-      rttAssumptions,
-      warnings = [],
-    } = await bisected(script, { blocks: 6, sizing: undefined })
-    assert.deepEqual(rttAssumptions, ['probe', 'gossip'])
-    return [outcome, warnings.some(({ code }) => code === 'requests-unjudged')]
+test('a commit that answers with errors is followed as a failure, however fast it is', async () => {
+  const search = async (status?: string) => {
+    const script: Script = ({ name }) => {
+      const error = name.includes('candidate') && status && { status }
+      const reply = { type: { request: '', words: [] }, bytes: 32, count: 400, ...error }
+      const outcomes = { replies: [reply], unanswered: 0, unread: 0 }
+      return { ...withRtt(1), requestKinds: [PINGS], rttAssumptions: ['probe'], outcomes }
+    }
+    const { outcome, signatures, rttAssumptions } = await bisected(script, {
+      blocks: 6,
+      sizing: undefined,
+    })
+    assert.deepEqual(rttAssumptions, ['probe'])
+    return [outcome, signatures]
   }
-  assert.deepEqual(await hasDoubt(1, 0.3), ['no-difference', false])
-  assert.deepEqual(await hasDoubt(1, 0.6), ['no-difference', true])
-  assert.deepEqual(await hasDoubt(2, 0.6), ['found', false])
+  assert.deepEqual(await search(), ['no-difference', undefined])
+  assert.deepEqual(await search('HTTP 500'), ['found', ['lost replies']])
 })
 
 test('a delay in a rarer kind of request is followed to its commit', async () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import { METRICS } from '../../../analysis/index.ts'
+import { METRICS } from '../../../analysis/metrics/catalogue.ts'
 import { type BisectRequest, bisect } from '../../../harness/bisect/bisect.ts'
 import { mockContext } from '../../support/mock-executor.ts'
 import { tinyNpm, useMocks } from '../../support/mocks.ts'

@@ -9,7 +9,7 @@ import {
   isSettled,
   judgeBlocks,
 } from '../../../harness/bisect/judge-blocks.ts'
-import { UnmeasurableError } from '../../../harness/measurements/building/build-checkout.ts'
+import { UnmeasurableError } from '../../../harness/building/checkout/build-checkout.ts'
 import { FLAWLESS, flawed } from '../../support/flawed-runs.ts'
 
 const RTT = METRICS.find(({ id }) => id === 'rtt.p50')

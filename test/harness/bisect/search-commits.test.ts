@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { searchCommits } from '../../../harness/bisect/search-commits.ts'
-import { UnmeasurableError } from '../../../harness/measurements/building/build-checkout.ts'
+import { UnmeasurableError } from '../../../harness/building/checkout/build-checkout.ts'
 import { mockContext } from '../../support/mock-executor.ts'
 import { sampleBisection } from '../../support/sample-bisection.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'

@@ -5,8 +5,8 @@ import { syncBuiltinESMExports } from 'node:module'
 import os from 'node:os'
 import { delimiter, join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
-import type { CaptureRecord } from '../../../analysis/index.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { CaptureObserver } from '../../../harness/capture/capture-progress.ts'
 import { type CaptureOptions, recordCapture } from '../../../harness/capture/record-capture.ts'
 import { openTarget } from '../../../harness/capture/target/target.ts'
@@ -179,7 +179,7 @@ test('a death that a tool causes by stopping its member is no warning about the 
   ] as const) {
     await recordCapture('flamegraph', wanted, silent, async (capture) => {
       await using opened = await openTarget(wanted.request, { join: [], signal: wanted.signal })
-      const warnings: Warning[] = []
+      const warnings: Finding[] = []
       const target = { ...opened, warnings: () => [...warnings] }
       const attach = async () => ({
         childPid,

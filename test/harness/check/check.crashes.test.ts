@@ -15,8 +15,7 @@ function sanitized(finding, name, more = {}) {
   const message = `AddressSanitizer: ${finding}`
   const frames = [{ function: name, file: 'member.c', line: 7 }]
   const report = { runtime: 'c', isFatal: true, message, frames }
-  const formerSignatures = ['ERROR: AddressSanitizer: # on address # at pc # bp # sp #']
-  return { exits: [{ ...EXIT, lastLines: [message], report, formerSignatures, ...more }] }
+  return { exits: [{ ...EXIT, lastLines: [message], report, ...more }] }
 }
 
 /** By the first word of a commit's source, what its members do. */
@@ -62,9 +61,9 @@ for (const [source, kind] of [
 
 for (const [name, sources, signature, tone] of [
   [
-    'in another function, which 0.6.0 gave the same signature',
+    'in another function, with a schedule of 0.6.0 whose signature no run has today',
     'fine publish publish fine receive',
-    `exited: ${BUGS.receive.exits[0].formerSignatures[0]}`,
+    'exited: ERROR: AddressSanitizer: # on address # at pc # bp # sp #',
     'good',
   ],
   ['without a stack', 'fine segfault segfault fine segfault', undefined, 'attention'],

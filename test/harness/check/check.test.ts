@@ -6,7 +6,6 @@ import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { readCheck } from '../../../harness/check/check.ts'
-import { simulationOf } from '../../../harness/check/plan.ts'
 import { check } from '../../../harness/library/api.ts'
 import { simulationsInThisThread, useMocks } from '../../support/mocks.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
@@ -48,14 +47,6 @@ test('an interrupted case is inconclusive, and resumes with its other seeds', as
   assert.deepEqual([cut.interrupted, cut.cases[0].result], [true, 'inconclusive'])
   const { id, cases } = await check({ ...common, resume: 'latest' })
   assert.deepEqual([id, cases[0].result, cases[0].runs.length], [cut.id, 'passed', runs])
-})
-
-test('cases whose faults a simulator lacks are not run', () => {
-  const simulator = { isRepeatable: true, notes: [], unsupported: ['hold', 'protocol'] }
-  assert.deepEqual(Object.keys(simulationOf(simulator, 1).unmodelled), [
-    'udp-blocked',
-    'stale-packets',
-  ])
 })
 
 test('flags for the other backend are refused', async () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { failuresOfConduct, whyVoid } from '../../../analysis/judgement/failures/conduct.ts'
+import { completeRecipe } from '../../../harness/cluster/recipe/choose-network.ts'
 import { startCluster } from '../../../harness/cluster/start-cluster.ts'
 import { ownAgent } from '../../../harness/subjects/own-agent.ts'
 import { shortRun } from '../../support/short-run.ts'
@@ -15,7 +16,8 @@ async function judgedAfter(code: string) {
   }
   const { protocol, seed, signal } = shortRun('unused')
   const program = { ...ownAgent(), start }
-  await using started = await startCluster({ program, protocol, seed, signal, nodes: 2 })
+  const recipe = await completeRecipe({ program, nodes: 2 })
+  await using started = await startCluster({ program, protocol, recipe, seed, signal, nodes: 2 })
   await started.cluster.stop()
   const conduct = started.conduct()
   return {

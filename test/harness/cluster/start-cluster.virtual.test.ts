@@ -20,7 +20,7 @@ function findingsAfter(scene, spec, meanwhile = async (_cluster) => {}) {
       protocol: PRESETS.lan,
       seed: 1,
       signal: NEVER,
-      isVirtual: true,
+      recipe: { network: 'virtual', basePort: undefined },
     }
     await using started = await startCluster({ ...common, ...spec })
     await meanwhile(started.cluster)

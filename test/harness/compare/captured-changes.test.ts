@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import type { CaptureRecord } from '../../../analysis/index.ts'
+import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import { capturedChanges } from '../../../harness/compare/captured-changes.ts'
 import { createCapture, writeCapture } from '../../../harness/store/store.ts'
 import { sampleCapture } from '../../support/sample-capture.ts'

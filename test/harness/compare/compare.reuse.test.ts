@@ -100,29 +100,10 @@ test('a measurement is repeated after a variable has changed, except with --no-m
   assert.deepEqual([await runs(false), await runs(), await runs()], [0, 2, 0])
 })
 
-test('a result without a cause is reused for a person, but not for a gate or a program', async (t) => {
-  const out = join(folder.path, 'attended')
-  process.chdir(join(folder.path, 'repository'))
-  t.after(() => process.chdir(cwd))
-  const runs = async (isAttended: boolean, failOn: string[] = []) => {
-    const context = mockContext()
-    const input = { out, ...flags({ blocks: 1 }) }
-    await performCompare(SIDES, input, { ...session(context), isAttended }, failOn)
-    const empty = { base: [], candidate: [], frames: [], stacks: [], warnings: [] }
-    const brief = JSON.stringify({ schemaVersion: 1, ...empty, isMemoryOnly: true })
-    for (const plan of globSync(join(out, 'results/*/blocks.json')))
-      writeFileSync(join(plan, '../explanation.json'), brief)
-    return context.measured().length
-  }
-  assert.deepEqual(
-    [await runs(true), await runs(true), await runs(true, ['regression']), await runs(false)],
-    [2, 0, 2, 2],
-  )
-})
-
 test('a measurement is repeated if the builds give other code, or if it had fewer rights', async () => {
-  const [library, calls] = [join(folder.path, 'library.js'), join(folder.path, 'calls')]
-  const options = flags({ blocks: 1, build: `printf b >>${calls}; cp ${library} plugin.js` })
+  await using shared = await temporaryFolder()
+  const [library, calls] = [join(folder.path, 'library.js'), join(shared.path, 'calls')]
+  const options = flags({ blocks: 1, build: `printf b | tee -a ${calls}; cp ${library} plugin.js` })
   const runs = async () => (await compared('builds', SIDES, options)).runs
   writeFileSync(library, 'fast')
   assert.deepEqual([await runs(), await runs()], [2, 0])
@@ -225,6 +206,22 @@ test('in a project that can be built, only enough runs or the same question prev
   assert.equal(await isStored(['main~2', 'main']), false)
   assert.equal(await isStored(['main~2', 'main']), true)
   assert.equal(await isStored(['main~2', 'main'], { margin: '20%' }), false)
+})
+
+test('recorded runs that give no verdict are measured anew, however many they are', async (t) => {
+  const own = join(folder.path, 'repository', 'swimbench.adapter.ts')
+  writeFileSync(own, `export { default } from ${JSON.stringify(adapter(folder.path))}`)
+  t.after(() => rmSync(own))
+  for (const at of [1, 2]) {
+    const commit = { sha: shas[at], dirty: false, ref: null }
+    const change = (record) => ({
+      ...record,
+      rtt: { ...record.rtt, p50: 1e-4 * (1 + Number(record.id.at(-1))) },
+    })
+    await storeSide(join(folder.path, 'noisy'), { name: `at${at}`, commit, runs: 6, change })
+  }
+  const { result } = await compared('noisy', SIDES, {})
+  assert.equal(result.options.design, 'interleaved')
 })
 
 test('only a finished A/A test saves a noise floor, which binds later comparisons but not itself', async () => {

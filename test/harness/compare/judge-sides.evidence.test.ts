@@ -74,28 +74,38 @@ for (const [name, sides, untimed, ...expected] of [
     'a failed run of the base',
     { failures: { base: count(1), candidate: count(0) } },
     undefined,
-    'attention',
+    'good',
     0,
   ],
   [
     'a flaw in the runs of the base',
     { base: sideOf('base', flawed('not-probing')) },
     undefined,
-    'attention',
+    'good',
     0,
+  ],
+  [
+    'a flaw in the runs of both sides',
+    {
+      base: sideOf('base', flawed('not-probing')),
+      candidate: sideOf('candidate', flawed('not-probing')),
+    },
+    undefined,
+    'attention',
+    1,
   ],
   [
     'a flaw in the runs of the candidate',
     { candidate: sideOf('candidate', flawed('not-probing')) },
     undefined,
     'bad',
-    0,
+    99,
   ],
   [
     'one program',
     { findings: [{ code: 'shared-file', message: 'same', advice: null }] },
     undefined,
-    'bad',
+    'attention',
     1,
   ],
   ['no run of the base', { base: sideOf('base', FLAWLESS, 0) }, undefined, 'attention', 1],
@@ -106,13 +116,13 @@ for (const [name, sides, untimed, ...expected] of [
     'attention',
     1,
   ],
-  ['an exit in an untimed trial', FAILURES, trials(1, FLAWS.exit), 'attention', 0],
+  ['an exit in an untimed trial', FAILURES, trials(1, FLAWS.exit), 'attention', 1],
   [
     'members that untimed trials dropped',
     FAILURES,
     trials(2, { dropped: 'a froze' }),
     'attention',
-    0,
+    1,
   ],
 ]) {
   test(`equal timings with ${name} are ${expected.join(', ')}`, async () => {
@@ -129,7 +139,7 @@ test('with --all, the sections decide, and a failure of a later stage counts', a
   })
   const withCrashStage = (crash) =>
     decided({ ...FAILURES, all: { stages: { steady: stageOf(0), crash } } })
-  assert.deepEqual(await withCrashStage('interrupted'), ['attention', 0])
+  assert.deepEqual(await withCrashStage('interrupted'), ['attention', 1])
   assert.deepEqual(await withCrashStage(stageOf(6)), ['bad', 99])
 })
 

@@ -6,7 +6,6 @@ import { decideComparison } from '../../../analysis/compare/judgement/decide-com
 import { gapFactors } from '../../../analysis/compare/metrics/probe-gaps.ts'
 import { storedComparisonDocument } from '../../../analysis/compare/report/comparison-document.ts'
 import { withDecision } from '../../../analysis/compare/report/comparison-verdict.ts'
-import { gateNote } from '../../../analysis/compare/report/gate-note.ts'
 import { renderMarkdown } from '../../../analysis/documents/render/markdown.ts'
 import { countFailures } from '../../../analysis/judgement/failures/run-failures.ts'
 import { parseComparison } from '../../../analysis/records/comparison.ts'
@@ -67,7 +66,7 @@ function trialsOf(base: object, candidate: object) {
 async function judged(blocks, explanation = undefined, { primary, stopped = 'decided' } = {}) {
   const sides = measuredSides({ ...SET, criteria: { ...CRITERIA, primary }, blocks, stopped })
   const options = { ...CRITERIA, primary, seed: 1, resultsDir: 'results', explanation }
-  return (await judgeComparison(sides, options)).comparison
+  return withDecision(await judgeComparison(sides, options))
 }
 
 /** The exit codes are those without --fail-on, and with `regression`, `any-regression` and `inconclusive`. */
@@ -77,7 +76,7 @@ const summaryOf = (comparison) =>
   renderMarkdown(storedComparisonDocument(comparison)).split('<details>')[0]
 
 const [BETTER, SAME] = ['improvement good 0,0,0,0', 'no-regression good 0,0,0,0']
-const [SLOWER, COSTLIER] = ['regression bad 0,99,99,0', 'regression bad 0,0,99,0']
+const [SLOWER, COSTLIER] = ['regression bad 0,99,99,99', 'regression bad 0,99,99,99']
 
 for (const [name, timing, base, candidate, expected, notes] of [
   ['a faster RTT and a new call', { rtt: 0.85 }, {}, { write: 4 }, BETTER, ['write']],
@@ -142,15 +141,6 @@ test('a CPU use that only looks worse does not let a faster RTT excuse a new cal
   assert.equal(outcomeOf(comparison), COSTLIER)
 })
 
-test('only a result whose tools were skipped says how to see its cause', async () => {
-  const commandOf = async (more) =>
-    (await judged(blocksOf({ rtt: 0.85 }), { ...trialsOf({}, {}), ...more })).causeCommand
-  assert.deepEqual(
-    [await commandOf({ isMemoryOnly: true }), await commandOf({})],
-    ['swimbench compare --resume xId', undefined],
-  )
-})
-
 describe('runs without an RTT', () => {
   const ofProgram = { rtt: null, rttWithheld: 'xEncrypted' }
   const ofMachine = {
@@ -159,25 +149,25 @@ describe('runs without an RTT', () => {
   }
 
   for (const [name, more, cpu, primary, expected] of [
-    ['a program with the same CPU use', ofProgram, 1, undefined, 'no-regression attention 0,0,0,3'],
-    ['a program with less', ofProgram, 0.7, undefined, 'improvement attention 0,0,0,3'],
+    ['a program with the same CPU use', ofProgram, 1, undefined, 'inconclusive attention 0,0,0,3'],
+    ['a program with less', ofProgram, 0.7, undefined, 'inconclusive attention 0,0,0,3'],
     ['a program with more', ofProgram, 1.5, undefined, SLOWER],
     [
       'a program whose RTT was asked for',
       ofProgram,
       1,
       ['rtt.p50'],
-      'inconclusive attention 0,0,0,3',
+      'not-measured attention 0,1,1,1',
     ],
-    ['a machine, with the same CPU use', ofMachine, 1, undefined, 'inconclusive attention 0,1,1,1'],
-    ['a machine, with less', ofMachine, 0.7, undefined, 'inconclusive attention 0,1,1,1'],
-    ['a machine, with more', ofMachine, 1.5, undefined, 'regression bad 0,99,99,1'],
+    ['a machine, with the same CPU use', ofMachine, 1, undefined, 'not-measured attention 0,1,1,1'],
+    ['a machine, with less', ofMachine, 0.7, undefined, 'not-measured attention 0,1,1,1'],
+    ['a machine, with more', ofMachine, 1.5, undefined, 'regression bad 0,99,99,99'],
     [
       'a machine whose RTT was asked for',
       ofMachine,
       1,
       ['rtt.p50'],
-      'inconclusive attention 0,1,1,1',
+      'not-measured attention 0,1,1,1',
     ],
     ['a machine, with a gate on the same CPU use', ofMachine, 1, ['cpu.perAgent'], SAME],
     ['a machine, with a gate on more CPU use', ofMachine, 1.5, ['cpu.perAgent'], SLOWER],
@@ -189,8 +179,6 @@ describe('runs without an RTT', () => {
       assert.equal(outcomeOf(comparison), expected)
       assert.equal(/^(?:a member's )?CPU/.test(comparison.decision.sentence), !isUnmeasurable)
       assert.doesNotMatch(JSON.stringify(comparison), /--duration/)
-      const failsForMachine = comparison.decision.exitCodes.regression === 1
-      assert.equal(/machine/.test(gateNote(comparison, ['regression'], false)), failsForMachine)
     })
   }
 

@@ -2,9 +2,10 @@ import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
+import { beginCommand } from '../../../harness/building/checkout/command-scope.ts'
+import { WORKING_TREE } from '../../../harness/building/checkout/revision.ts'
 import { type RecordedSide, refuseSame, sideNamed } from '../../../harness/compare/named-side.ts'
 import { readCommit } from '../../../harness/machine/commit.ts'
-import { WORKING_TREE } from '../../../harness/measurements/building/revision.ts'
 import { storeSide } from '../../support/sample-comparison.ts'
 import { shownRun } from '../../support/shown-run.ts'
 import { makeRepository } from '../../support/stored-history.ts'
@@ -43,11 +44,14 @@ describe('a side of a comparison', () => {
     await using _ = folder
     assert.deepEqual(await idsOf(undefined), ['young-0', 'young-1', 'young-2'])
     await writeFile(join(repository, 'new.go'), 'x')
+    beginCommand()
     assert.deepEqual([await idsOf(undefined), await idsOf(undefined, true)], [[], ['dirty-0']])
     await storeSide(folder.path, { name: 'x', commit: await readCommit(repository), runs: 1 })
     await writeFile(join(repository, 'output.json'), '{}')
+    beginCommand()
     assert.deepEqual([await idsOf(undefined), await idsOf(undefined, true)], [['x-0'], ['x-0']])
     await writeFile(join(repository, 'new.go'), 'y')
+    beginCommand()
     assert.deepEqual(await idsOf(undefined), [])
   })
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import type { Side } from '../../../analysis/index.ts'
+import type { Side } from '../../../analysis/records/comparison.ts'
 import {
   keepNoiseFloor,
   noiseOf,

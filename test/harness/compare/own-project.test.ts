@@ -3,16 +3,17 @@ import assert from 'node:assert/strict'
 import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { describeCommands, lastRunFor } from '../../../harness/compare/own-project.ts'
-import { performCompare } from '../../../harness/compare/perform-compare.ts'
-import { keepLastCommand, lastCommand } from '../../../harness/machine/last-command.ts'
 import {
   compareNeeds,
   placeOfCommand,
   rememberBuild,
   rememberedBuild,
-} from '../../../harness/subjects/building/build-of-run.ts'
-import { buildOfTrackedProgram } from '../../../harness/subjects/building/project-build.ts'
+} from '../../../harness/building/project/build-of-run.ts'
+import { buildOfTrackedProgram } from '../../../harness/building/project/project-build.ts'
+import { describeCommands, lastRunFor } from '../../../harness/compare/own-project.ts'
+import { performCompare } from '../../../harness/compare/perform-compare.ts'
+import { keepLastCommand, lastCommand } from '../../../harness/machine/last-command.ts'
+import { resolveSubject } from '../../../harness/subjects/default-subject.ts'
 import { emptyCache } from '../../support/empty-cache.ts'
 import { session } from '../../support/experiment-kinds.ts'
 import { gitSandbox } from '../../support/git-sandbox.ts'
@@ -162,7 +163,7 @@ test('run knows what a bare comparison would lack', async () => {
 test('the last command is for commits that have no adapter, and for no other side', async () => {
   await using _sandbox = await project()
   const startFor = async (...sides: string[]) =>
-    (await lastRunFor(sides, 'results', false))?.command
+    (await lastRunFor(sides, { resultsDir: 'results' }, false))?.command
   assert.deepEqual([await startFor(), await startFor('HEAD~1', 'HEAD')], [COMMAND, COMMAND])
   for (const sides of [['version', 'version'], ['HEAD', 'serf'], ['latest'], ['results/a-*']])
     assert.equal(await startFor(...sides), undefined, String(sides))
@@ -192,5 +193,24 @@ test('credentials are not kept, and the user is asked for them', async () => {
     command: 'true --password *** {address}',
     options: {},
   })
-  await assert.rejects(lastRunFor([], 'results', false), { suggestion: /--start 'true / })
+  await assert.rejects(lastRunFor([], { resultsDir: 'results' }, false), {
+    suggestion: /--start 'true /,
+  })
+})
+
+test('a command without a subject gets the adapter, or else the last run with its cluster', async () => {
+  await using sandbox = await project()
+  await keepLastCommand('.', COMMAND, { nodes: '3', basePort: '7000' })
+  const resolved = (spec?: string, input = {}) => resolveSubject(spec, input, () => {})
+  assert.deepEqual(await resolved(undefined, { nodes: '5' }), {
+    spec: COMMAND,
+    cluster: { basePort: '7000' },
+  })
+  assert.deepEqual((await resolved(undefined, { peers: '100' })).cluster, {})
+  assert.deepEqual(await resolved('swimbench'), { spec: 'swimbench', cluster: {} })
+  mkdirSync('deep')
+  process.chdir('deep')
+  assert.equal((await resolved()).folder, sandbox.at('one'))
+  writeFileSync('swimbench.adapter.ts', '')
+  assert.equal((await resolved()).spec, '.')
 })

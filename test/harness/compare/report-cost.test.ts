@@ -26,8 +26,8 @@ test('if no changed function ran, neither equal nor lower costs get a ✓, and a
     [judged(0.5, true), judged(0.5, false), judged(1, false), judged(2, false)],
     [
       ['improvement', 'good'],
-      ['improvement', 'attention', 'cost-unreached'],
-      ['equivalent', 'attention', 'cost-unreached'],
+      ['inconclusive', 'attention', 'cost-unreached'],
+      ['inconclusive', 'attention', 'cost-unreached'],
       ['regression', 'bad'],
     ],
   )

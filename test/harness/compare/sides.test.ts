@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import type { RunRecord } from '../../../analysis/index.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { MeasuredBlock } from '../../../harness/compare/blocks/block-set.ts'
 import { describeRuns, measuredSides, steadyMark } from '../../../harness/compare/sides.ts'
 import { shownRun } from '../../support/shown-run.ts'

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { resolveRevision } from '../../../harness/building/checkout/revision.ts'
 import { readChangedSource } from '../../../harness/cost/changed-source.ts'
 import { temporaryFolder } from '../../../harness/machine/files/temporary-folder.ts'
-import { resolveRevision } from '../../../harness/measurements/building/revision.ts'
 import { TinyRepository } from '../../support/tiny-repository.ts'
 
 /** `@` stands for a name that the commit changes. */

@@ -33,3 +33,10 @@ test('the size stays if the user set it, or if only the candidate misses joins',
     undefined,
   ])
 })
+
+test('members that never all meet, as in a star, are refused after the trials', async () => {
+  await assert.rejects(
+    fitted(() => true),
+    /all learn of each other/,
+  )
+})

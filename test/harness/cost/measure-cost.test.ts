@@ -56,7 +56,7 @@ function outOfTimeIn(name: string, script, options = {}) {
   })
 }
 
-test('a deadline denies the tick in the rounds and during a suspicion, but not in a routine soak', async () => {
+test('a deadline denies the tick in the rounds and in every soak', async () => {
   const leaking = ({ side }) =>
     side === 'candidate' && { holds: (_, work) => ({ liveBytes: 1e6 + 900 * work }) }
   const results = [
@@ -69,7 +69,7 @@ test('a deadline denies the tick in the rounds and during a suspicion, but not i
     [
       ['attention', 0],
       ['attention', 0],
-      ['good', 1],
+      ['attention', 0],
     ],
   )
 })
@@ -206,7 +206,7 @@ describe('a failure', () => {
     const script = ({ side, isCounted }) => side === 'candidate' && isCounted && UNDONE
     const { verdict, mark, runs, warnings, exitCodes } = await scriptedCost(script)
     assert.deepEqual([verdict, mark, warnings], ['equivalent', 'attention', ['cost-uncounted']])
-    assert.deepEqual([exitCodes.regression, exitCodes.inconclusive], [0, 0])
+    assert.deepEqual([exitCodes.regression, exitCodes.inconclusive], [0, 3])
     assert.ok(runs.plain >= 12)
   })
 
@@ -267,7 +267,7 @@ describe('an imperfect library', () => {
       ['regression', 'turnover', ONE_ROUND],
     )
     const { mark, exitCodes, ...same } = await scriptedCost(() => ({ undoneIn: 'turnover' }))
-    assert.deepEqual([same.verdict, mark, exitCodes.regression], ['equivalent', 'attention', 0])
+    assert.deepEqual([same.verdict, mark, exitCodes.regression], ['equivalent', 'good', 0])
   })
 
   test('does not excuse a candidate that achieves less, or that crashes there', async () => {
@@ -364,9 +364,12 @@ describe('the second profile', () => {
     })
   })
 
-  test('leaves its code unmeasured if the time is up, unless it has found a regression', async () => {
+  test('is inconclusive if the time is up, unless it has found a regression', async () => {
     const late = await outOfTimeIn('features-counted-base-2', healthy, changing(2))
-    assert.deepEqual([summary(late), late.missing], [['equivalent', false, undefined], []])
+    assert.deepEqual(
+      [late.verdict, late.missing.at(-1)],
+      ['inconclusive', 'the last round of runs'],
+    )
     const worse = await outOfTimeIn('features-plain-base-1', withFeatures(slower), {
       ...changing(2),
       isBuiltIn: true,
@@ -404,17 +407,14 @@ describe('the second profile', () => {
     assert.deepEqual([verdict, file.measurement.changed], ['improvement', undefined])
   })
 
-  test('blames a candidate that crashes in it, and is missing evidence if the base cannot run either', async () => {
+  test('blames a candidate that crashes in it, and leaves its code unreached if the base cannot run either', async () => {
     const ofCandidate = withFeatures(({ side }) => side === 'candidate' && panicking('nil map'))
     assert.equal((await scriptedCost(ofCandidate, changing(2))).verdict, 'regression')
     const ofBoth = await scriptedCost(
       withFeatures(() => panicking('nil map')),
       changing(2),
     )
-    assert.deepEqual(
-      [ofBoth.verdict, ofBoth.mark, ofBoth.missing],
-      ['inconclusive', 'attention', ['runs with optional features']],
-    )
+    assert.deepEqual(summary(ofBoth), ['equivalent', false, FEATURES])
     assert.deepEqual(ofBoth.warnings, ['cost-features-failed'])
   })
 })

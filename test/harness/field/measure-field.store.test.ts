@@ -22,14 +22,14 @@ test('resuming keeps all runs when implementations are added or left out', () =>
   assert.deepEqual([resumed.runs, resumed.unavailable], [stored.runs, []])
 })
 
-test('resuming refuses another method, machine, design, version, adapter or setting', () => {
+test('resuming refuses another release, machine, design, version, adapter or setting', () => {
   const entryChanges = [
     { version: '2.0' },
     { fingerprint: 'abc' },
     { defaults: { settings: { suspicionMs: 1 }, predictedS: null } },
   ]
   const changes = [
-    { schemaVersion: 1 as const },
+    { machine: { ...stored.machine, swimbench: '0.15.0' } },
     { machine: { ...stored.machine, cores: 4 } },
     { design: { ...stored.design, nodes: 9 } },
     ...entryChanges.map((change) => ({

@@ -60,3 +60,34 @@ for (const isFilePerRun of [false, true]) {
     assert.equal(decideHistory(fallen).mark, 'attention')
   })
 }
+
+test('a gain stays one if the newest row is first, and is none among unknown commits', async () => {
+  await using folder = await temporaryFolder()
+  const path = join(folder.path, 'rtt.csv')
+  const namings = {
+    version: (step: number) => `v1.${step}.0`,
+    build: (step: number) => `${100 + step}`,
+    date: (step: number) => `${(step % 12) + 1}/1/${2024 + Math.floor(step / 12)}`,
+    commit: (step: number) => `${step}f`.padEnd(10, 'a'),
+  }
+  for (const [heading, nameOf] of Object.entries(namings)) {
+    const rows = Array.from({ length: 24 }, (_, at) => [
+      nameOf(at),
+      (at < 12 ? 200 : 100) + (at % 3),
+    ])
+    await writeFile(path, [`${heading},rtt_us`, ...rows.toReversed()].join('\n'))
+    const { history } = await readSampleHistory(path, {
+      resultsDir: folder.path,
+      folder: folder.path,
+    })
+    assert.deepEqual(
+      [
+        decideHistory(history).mark,
+        history.series[0]?.isDirectionUnknown,
+        history.warnings.some(({ code }) => code === 'order-unknown'),
+      ],
+      heading === 'commit' ? ['attention', true, true] : ['good', undefined, false],
+      heading,
+    )
+  }
+})

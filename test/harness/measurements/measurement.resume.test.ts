@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { implementation } from '../../../agent/runtime/implementation.ts'
 import { storable } from '../../../harness/measurements/experiment/storage.ts'
 import { MeasurementHandle } from '../../../harness/measurements/measurement.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
@@ -9,11 +10,18 @@ import { temporaryFolder } from '../../support/temporary-folder.ts'
 const MASKED = storable('member --token=hunter2hunter2')
 
 /** Resumes a measurement whose manifest has `stored`, and checks that no lock is left behind. */
-async function resumed(stored: object, args: string[] = [], input = {}, hasOwnPlan = false) {
+async function resumed(stored: object, args: string[] = [], input = {}) {
   await using folder = await temporaryFolder()
-  const manifest = { schemaVersion: 1, machine: {}, programs: {}, settings: {}, ...stored }
+  const manifest = {
+    schemaVersion: 1,
+    release: implementation().version,
+    machine: {},
+    programs: {},
+    settings: {},
+    ...stored,
+  }
   writeFileSync(join(folder.path, 'experiment.json'), JSON.stringify(manifest))
-  const kind = { command: 'compare', options: {}, find: async () => folder.path, hasOwnPlan }
+  const kind = { command: 'compare', find: async () => folder.path }
   try {
     await using measurement = await MeasurementHandle.open(kind, args, {
       resume: 'latest',
@@ -38,16 +46,11 @@ test('given arguments and options replace the stored ones, and undefined ones do
   })
 })
 
-test('options without arguments are read in the form of an earlier release', async () => {
-  assert.deepEqual(await resumed({ request: { subject: 'serf', 'probe-interval': '1s' } }), {
-    args: ['serf'],
-    input: { probeInterval: '1s' },
-  })
-})
-
-test('a measurement without stored options resumes only if its kind has a plan file', async () => {
-  await assert.rejects(resumed({}), { exitCode: 2, message: /did not store its options/ })
-  assert.deepEqual(await resumed({ args: ['a'] }, [], {}, true), { args: [], input: {} })
+test('a measurement of another release is refused', async () => {
+  for (const release of [undefined, '0.15.0']) {
+    const refusal = { exitCode: 2, message: /another release/, suggestion: /swimbench report/ }
+    await assert.rejects(resumed({ release, args: ['a'], request: {} }), refusal)
+  }
 })
 
 test('every argument and option with credentials must be given again', async () => {

@@ -1,40 +1,17 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { compareOptions } from '../../../harness/compare/perform-compare.ts'
-import { readOptions } from '../../../harness/machine/option.ts'
-import {
-  flagWords,
-  parseCommandLine,
-  refuseChangedOptions,
-} from '../../../harness/measurements/recorded-command.ts'
+import { flagWords, refuseChangedOptions } from '../../../harness/measurements/recorded-command.ts'
 
-function parsed(words: readonly string[]) {
-  const { args, input } = parseCommandLine(compareOptions, words)
-  return { sides: args, given: readOptions(compareOptions, input) }
-}
-
-const EXPECTED = {
-  sides: ['serf', 'foca', './mine --bind {address}'],
-  given: {
-    measure: true,
-    nodes: 8,
-    duration: 5000,
-    bareRtt: false,
-    noLifeguard: true,
-    sweep: ['loss=0,5%', 'relays=1,2'],
-    out: 'x',
-  },
-}
-
-test('a sweep of an earlier release resumes from its command line, however that was typed', () => {
-  const args =
-    'serf -qm -n8 --json foca -d=5s --no-floor --no-lifeguard --sweep loss=0,5% --sweep=relays=1,2 --ui-at :80 --out x --'
-  assert.deepEqual(parsed([...args.split(' '), './mine --bind {address}']), EXPECTED)
-})
-
-test('the recorded command line parses back to the same options', () => {
-  const { sides, given } = EXPECTED
-  assert.deepEqual(parsed([...sides, ...flagWords(compareOptions, given)]), EXPECTED)
+test('the recorded command line has each option that was set', () => {
+  const given = { nodes: 8, duration: 5000, bareRtt: false, sweep: ['loss=0,5%', 'relays=1,2'] }
+  assert.deepEqual(
+    flagWords(compareOptions, given)
+      .join(' ')
+      .split(/ (?=--)/)
+      .sort(),
+    ['--duration 5000ms', '--no-bare-rtt', '--nodes 8', '--sweep loss=0,5%', '--sweep relays=1,2'],
+  )
 })
 
 test('options may be repeated on resume, but a changed one is named', () => {

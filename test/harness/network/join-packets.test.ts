@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
-import { seededRandom } from '../../../agent/index.ts'
+import { seededRandom } from '../../../agent/runtime/random.ts'
 import { JoinedPackets } from '../../../harness/network/join-packets.ts'
 
 const WIRES = 3

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { configFrom } from '../../../agent/index.ts'
+import { configFrom } from '../../../agent/protocol/presets.ts'
 import { UserError } from '../../../harness/machine/errors.ts'
 import { measureOverhead, type OverheadOptions } from '../../../harness/overhead/overhead.ts'
 import { mockContext, SHORT_OF_CPU, withRtt } from '../../support/mock-executor.ts'

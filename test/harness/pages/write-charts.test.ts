@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readdir } from 'node:fs/promises'
 import { describe, test } from 'node:test'
-import { runCharts } from '../../../analysis/index.ts'
+import { runCharts } from '../../../analysis/run/charts/run-charts.ts'
 import { writeCharts } from '../../../harness/pages/write-charts.ts'
 import { sampleRun } from '../../support/sample-run.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'

@@ -43,7 +43,10 @@ function cpuProfile(callFrames: readonly object[], timeDeltas: readonly number[]
 }
 
 test('reads folded stacks that are gzipped, UTF-16 or padded', async () => {
-  for (const content of [gzipSync('a;b 3\na 1'), Buffer.from('a;b\t3 \r\n a  1\r\n', 'utf16le')])
+  for (const content of [
+    gzipSync('a;b 3\na 1'),
+    Buffer.from('\ufeffa;b\t3 \r\n a  1\r\n', 'utf16le'),
+  ])
     assert.deepEqual((await draw(content)).counts, { b: 3, a: 1 })
 })
 

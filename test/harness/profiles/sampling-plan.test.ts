@@ -53,7 +53,7 @@ test('an idle process gets the command that starts a busy cluster of its program
   assert.equal(subjectFor('node /srv/agent/main.js --bind :9000'), 'swimbench')
   assert.equal(subjectFor('/usr/bin/serf agent'), 'serf')
   assert.equal(subjectFor('valkey-server *:7000'), 'valkey')
-  assert.match(subjectFor('./mine') ?? '', /\{probeIntervalMs\}/)
+  assert.equal(subjectFor('./mine'), undefined)
 })
 
 test('a JIT compiler is reported from a tenth of the time', () => {

@@ -38,6 +38,15 @@ for (const [words, text, factor] of [
     assert.deepEqual([rtt.p999, unit, problems], [null, factor === 1 ? 'number' : 'seconds', []])
   })
 
+test('a sweep that is longer than the table shows both of its ends', async () => {
+  await using folder = await temporaryFolder()
+  const rows = Array.from({ length: 100 }, (_, at) => `${10 * (at + 1)},${2.5 + at / 2}`)
+  writeFileSync(join(folder.path, 'a.csv'), ['members,sync_ms', ...rows].join('\n'))
+  const { stdout } = await cliInProcess(['report', 'a.csv'], { cwd: folder.path })
+  assert.match(stdout, /from 2\.50 ms \(members=10\) to 52\.0 ms \(members=1000\)/)
+  assert.match(stdout, /members=20 +3\.00 ms\n/)
+})
+
 test('runs are not pooled', async () => {
   const { measurements } = await report('a.json', '[[1, 2], [7, 8, 9]]')
   assert.deepEqual(

@@ -119,7 +119,8 @@ test('the JSON list has every result of the text list, oldest first', async () =
 test('the reference results are listed as finished', async () => {
   const { recorded } = await listRecorded({ resultsDir: 'results', tracesDir: 'traces' }, '.')
   const isReference = ({ id }: { id?: string }) => id?.startsWith('reference-')
-  assert.equal(recorded.comparisons.find(isReference)?.record.verdict, 'improvement')
+  // Its RTT is lower, but its members use more memory.
+  assert.equal(recorded.comparisons.find(isReference)?.record.verdict, 'regression')
 })
 
 test('a stored sweep is listed with all of its planned runs', async () => {

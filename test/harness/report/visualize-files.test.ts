@@ -15,7 +15,10 @@ describe('visualizeFiles', () => {
     const drawn = await visualizeFiles([id, log], {
       resultsDir: join(folder.path, 'results'),
     })
-    assert.equal(drawn.folder, join(folder.path, 'results', 'comparisons', `${id}..node-log`))
+    assert.equal(
+      drawn.folder.replace(/-\w{8}$/, ''),
+      join(folder.path, 'results', 'comparisons', `${id}..node-log`),
+    )
     const page = await readFile(drawn.page, 'utf8')
     assert.ok(page.includes(id) && page.includes('node.log'))
     assert.deepEqual(

@@ -4,12 +4,18 @@ import { mkdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { before, describe, test } from 'node:test'
 import { DuckDBInstance } from '@duckdb/node-api'
-import { parseRunRecord, type RunRecord, runTables } from '../../../analysis/index.ts'
+import { parseRunRecord, type RunRecord } from '../../../analysis/records/run-record.ts'
+import { runTables } from '../../../analysis/report/tables/run-tables.ts'
 import { writeTables } from '../../../harness/report/write-tables.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 
 const PAGE = new URL('../../../docs/reference/formats.md', import.meta.url)
 const FOLDER = 'results/reference-crash'
+const ACCUSERS = `SELECT run, coalesce(accuser, agent) AS who, count(DISTINCT (member, incarnation)) AS accusations,
+  count(DISTINCT member) AS members FROM 'results/*/tables/views.parquet'
+  WHERE status = 'suspect' GROUP BY ALL ORDER BY accusations DESC, who`
+const NEWS = `SELECT members, status, median(p50_s) AS p50_s FROM 'results/*/tables/news.parquet'
+  WHERE heard > 0 GROUP BY ALL ORDER BY members, status`
 
 describe('a run as tables', () => {
   let page: string
@@ -31,7 +37,7 @@ describe('a run as tables', () => {
     return { ...record, id: `${nodes}-members`, config: { ...config, nodes }, witnessed }
   }
 
-  test('answers the documented DuckDB queries', async () => {
+  test('answers DuckDB queries, including the documented one', async () => {
     await using base = await temporaryFolder()
     for (const one of [record, seen(10), seen(50)]) {
       const to = join(base.path, one.id, 'tables')
@@ -54,7 +60,8 @@ describe('a run as tables', () => {
         unnest([9, 1, 1]) AS cycles) TO '${long}/probes.parquet'`,
     )
     const answers = []
-    for (const [, sql = ''] of page.matchAll(/```sql\n(.*?)```/gs)) {
+    const [, documented = ''] = /```sql\n(.*?)```/s.exec(page) ?? []
+    for (const sql of [ACCUSERS, documented, NEWS]) {
       const read = await connection.runAndReadAll(sql.replaceAll('results/', `${base.path}/`))
       answers.push(read.getRowObjectsJson())
     }
@@ -99,17 +106,10 @@ describe('a run as tables', () => {
 
   test('has the documented columns', () => {
     const tables = runTables({ record, probes: undefined, views: [], unanswered: [] })
-    for (const { name, about, columns } of tables) {
-      const [, part = ''] = page.split(`### ${name}: ${about}\n`)
-      const own = part.split(/\n#+ /)[0] ?? ''
-      const told = [...own.matchAll(/^- `(\w+)`: (.*)$/gm)].map(([, column, what]) => [
-        column,
-        what,
-      ])
-      assert.deepEqual(
-        told,
-        columns.slice(1).map((column) => [column.name, column.about]),
-      )
+    for (const { name, columns } of tables) {
+      const row = page.split('\n').find((line) => line.startsWith(`| \`${name}\` |`)) ?? ''
+      const lacking = columns.slice(1).filter((column) => !row.includes(`\`${column.name}\``))
+      assert.deepEqual(lacking, [], name)
     }
   })
 

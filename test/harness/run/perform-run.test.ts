@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { PRESETS } from '../../../agent/index.ts'
+import { PRESETS } from '../../../agent/protocol/presets.ts'
 import { UserError } from '../../../harness/machine/errors.ts'
 import { clusterNeeds } from '../../../harness/run/scenarios/planned-scenario.ts'
 import { foldersOf } from '../../../harness/store/out-folders.ts'
@@ -8,18 +8,18 @@ import { plannedRun as options, signal } from '../../support/planned-run.ts'
 
 describe('the flags of run', () => {
   test('leave the place of the members open, unless they or the scenario need one', async () => {
-    const isVirtual = async (...flags: string[]) =>
-      (await clusterNeeds(await options('sh member {port} {seed}', ...flags))).isVirtual
-    assert.equal(await isVirtual(), undefined)
-    assert.equal(await isVirtual('--scenario', 'crash'), undefined)
-    assert.equal(await isVirtual('--network', 'loopback'), false)
+    const network = async (...flags: string[]) =>
+      (await clusterNeeds(await options('sh member {port} {seed}', ...flags))).network
+    assert.equal(await network(), undefined)
+    assert.equal(await network('--scenario', 'crash'), undefined)
+    assert.equal(await network('--network', 'loopback'), 'loopback')
     for (const flags of [
       ['--network', 'virtual'],
       ['--forwarding', 'kernel'],
       ['--scenario', 'partition'],
       ['--loss', '5%'],
     ])
-      assert.equal(await isVirtual(...flags), true, flags.join(' '))
+      assert.equal(await network(...flags), 'virtual', flags.join(' '))
   })
 
   test('make a run of four agents for half a minute when none is given', async () => {

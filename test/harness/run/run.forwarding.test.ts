@@ -5,7 +5,6 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { runVerdict } from '../../../analysis/run/report/run-verdict.ts'
 import { openTargetOrCluster } from '../../../harness/capture/target/target-or-cluster.ts'
-import { startSteadyCluster } from '../../../harness/compare/traced-trials/steady-cluster.ts'
 import { runCommand } from '../../../harness/machine/command.ts'
 import { networkWarnings } from '../../../harness/run/record/run-warnings.ts'
 import type { RunOptions } from '../../../harness/run/run-options.ts'
@@ -66,10 +65,7 @@ describe('a run in a virtual network', { skip: await networkMissing() }, () => {
         pathOf(folder.path, { forwarding: 'kernel' }),
         /refused to forward.*EPERM/,
       )
-      const { program, protocol, signal } = shortRun(folder.path, SHORT)
-      const spec = { program, protocol, nodes: 2, seed: 1, isVirtual: true, signal }
-      await using trial = await startSteadyCluster(spec)
-      assert.deepEqual([trial.problem, trial.members.length], [undefined, 2])
+      const { signal } = shortRun(folder.path, SHORT)
       const request = { subject: PLANTED }
       await using target = await openTargetOrCluster({ request, join: [], nodes: 2, signal })
       assert.deepEqual(

@@ -25,13 +25,13 @@ test('the plain name has the latest report, and each set of inputs keeps its own
   const read = (folder) => readFileSync(join(folder, 'verdict'), 'utf8')
   const plain = join(out.path, 'comparisons/old..new')
   const folders = {}
-  for (const [input, verdict] of ['a1', 'b1', 'b2', 'c1', 'b3', 'a2']) {
+  for (const [input, verdict] of ['d1', 'a1', 'b1', 'b2', 'c1', 'b3', 'a2']) {
     writeFileSync(join(out.path, input), '')
     folders[input] = await comparisonFolder(out.path, ['old', 'new'], [join(out.path, input)])
     writeFileSync(join(folders[input], 'verdict'), input + verdict)
     assert.equal(read(plain), input + verdict)
   }
-  assert.deepEqual(Object.values(folders).map(read), ['a2', 'b3', 'c1'])
+  assert.deepEqual(Object.values(folders).map(read), ['d1', 'a2', 'b3', 'c1'])
 })
 
 test("a folder of 0.12.0 gets the marker, and a user's folder of the same name does not", async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { configFrom } from '../../../agent/index.ts'
+import { configFrom } from '../../../agent/protocol/presets.ts'
 import { commandLine } from '../../../harness/subjects/command-line.ts'
 import { joinCommands } from '../../../harness/subjects/typed-commands.ts'
 

@@ -1,10 +1,10 @@
 /** A folder as the subject, through the command line and with the mock executor. */
 
 import assert from 'node:assert/strict'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { PRESETS } from '../../../agent/index.ts'
+import { PRESETS } from '../../../agent/protocol/presets.ts'
 import { findImplementation, KNOWN } from '../../../harness/subjects/registry.ts'
 import { sampleCommand } from '../../../harness/subjects/sample-command.ts'
 import { ADAPTER, adaptedProject, adapterText, builtBy } from '../../support/adapted-project.ts'
@@ -113,7 +113,7 @@ describe('a project with an adapter', () => {
   test('is not measured at a commit that lacks the program and has nothing to build it', async () => {
     await using project = await adaptedProject()
     project.commit('one', 'two')
-    project.write('built', 'ignored by git')
+    copyFileSync('/bin/true', join(project.path, 'built'))
     project.write(ADAPTER, "export default { name: 'mine', command: () => ['./built'] }")
     const { executor, measured } = mockContext()
     const { code, stderr } = await project.cli(['compare', 'HEAD~1', ...COMPARE], { executor })

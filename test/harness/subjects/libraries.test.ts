@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { configProblems } from '../../../agent/index.ts'
+import { configProblems } from '../../../agent/protocol/validate-config.ts'
 import { library as dskitLibrary } from '../../../harness/subjects/dskit/dskit.ts'
 import { kinship } from '../../../harness/subjects/kinship/kinship.ts'
 import { library as kinshipLibrary } from '../../../harness/subjects/kinship/library.ts'

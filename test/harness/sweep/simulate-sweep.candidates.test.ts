@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { configFrom, configProblems } from '../../../agent/index.ts'
+import { configFrom } from '../../../agent/protocol/presets.ts'
+import { configProblems } from '../../../agent/protocol/validate-config.ts'
 import { candidatesFor, inOtherWords } from '../../../harness/sweep/simulate-sweep.ts'
 
 const named = (members: number, withinMs: number) =>

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { gunzipSync } from 'node:zlib'
-import { PacketFileParser } from '../../../analysis/index.ts'
+import { PacketFileParser } from '../../../analysis/explain/captures/packet-file.ts'
 import { LastPackets } from '../../../harness/watch/last-packets.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 

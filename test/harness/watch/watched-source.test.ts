@@ -26,5 +26,5 @@ test("a member's view covers only the peers that it probes or gossips about", ()
     [null, null, 'suspect'],
     [null, null, null],
   ])
-  assert.deepEqual([story.probes?.table.length, story.probes?.intervalS], [2, 1])
+  assert.equal(story.probes?.length, 2)
 })

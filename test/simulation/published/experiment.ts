@@ -1,5 +1,7 @@
 /** Shared types and helpers for repeating published experiments with simulated members. */
-import { configFrom, type PresetName, type ProtocolConfig } from '../../../agent/index.ts'
+
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { configFrom, type PresetName } from '../../../agent/protocol/presets.ts'
 import type { ReceivedEvent } from '../../../harness/cluster/members/member-rows.ts'
 import { SimulatedCluster } from '../../../harness/cluster/simulation/agent/simulated-cluster.ts'
 import type { Conditions } from '../../../harness/network/conditions/conditions.ts'

@@ -1,4 +1,4 @@
-/** The published experiments that `npm run bench:published` repeats in simulation. */
+/** The published experiments that `npm run bench -- published` repeats in simulation. */
 import type { Result } from './experiment.ts'
 import { lifeguardArms, lifeguardGrid } from './lifeguard.ts'
 import { memberlistProcesses, memberlistSettings } from './memberlist.ts'

@@ -3,7 +3,7 @@
  * suspects healthy members (bytevader/kinship, 2026, simulated; Dadgar, Phillips, Currey 2018, real).
  */
 import { median } from 'simple-statistics'
-import type { ProtocolConfig } from '../../../agent/index.ts'
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { clusterOf, NEVER, type Result } from './experiment.ts'
 
 type Knobs = Partial<ProtocolConfig>

@@ -1,7 +1,6 @@
 /** Invariants that every event from a member must satisfy, in any scenario. */
 import assert from 'node:assert/strict'
-import { supersedes } from '../../../agent/index.ts'
-import { areFarApart } from '../../../agent/protocol/precedence.ts'
+import { areFarApart, supersedes } from '../../../agent/protocol/precedence.ts'
 import type { ReceivedEvent } from '../../../harness/cluster/members/member-rows.ts'
 
 type Told = Extract<ReceivedEvent, { event: 'member' }>

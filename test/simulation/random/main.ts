@@ -1,7 +1,7 @@
 /** Searches for scenarios that break an invariant: `npx node test/simulation/random/main.ts --seeds 4096 --minutes 5`. */
 import { randomInt } from 'node:crypto'
 import { parseArgs } from 'node:util'
-import { formatCount } from '../../../analysis/index.ts'
+import { formatCount } from '../../../analysis/formatting/format.ts'
 import { search } from './search.ts'
 
 const HELP = `npx node test/simulation/random/main.ts [--seeds N] [--minutes N] [--members N] [--seed N]

@@ -1,6 +1,8 @@
 /** Runs a random scenario on a simulated cluster. Throws if an invariant is violated or the cluster does not converge. */
 import assert from 'node:assert/strict'
-import { configFrom, seededRandom, suspicionTimeoutMs } from '../../../agent/index.ts'
+import { configFrom } from '../../../agent/protocol/presets.ts'
+import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
+import { seededRandom } from '../../../agent/runtime/random.ts'
 import { SimulatedCluster } from '../../../harness/cluster/simulation/agent/simulated-cluster.ts'
 import type { Disturbance } from '../../../harness/network/virtual-network.ts'
 import { LIES, type Scene } from '../../support/liars.ts'

@@ -14,7 +14,7 @@ export const COMMANDS_WITHOUT_ROW: Readonly<Record<string, string>> = {
 /** Flags that change no mode in any command, by the reason. */
 export const SETTINGS: Readonly<Record<string, string>> = {
   'They choose where and how the result is shown.':
-    'json full quiet open ui ui-at html markdown csv junit out name keep publish traces-max to format otlp charts',
+    'json full quiet open ui ui-at html markdown csv junit out name keep publish traces-max to format otlp',
   'They turn a result into an exit code, or move the limits of its judgement.':
     'fail-on threshold margin primary by normalize metric false-deaths target detection-time repair-time tolerated-pause retention guaranteed not-guaranteed',
   'They set the size, length and order of the same measurement.':
@@ -24,7 +24,7 @@ export const SETTINGS: Readonly<Record<string, string>> = {
     'scenario crashes pause-for starved late lost cut-for minority deaf deaf-for every away-for mtu loss delay updates update-bytes',
   'They say how and where `startCluster` runs the same members.':
     'build start hosts launcher network forwarding base-port transport realtime key-file',
-  'They choose among stored results.': 'since like runs-and-captures',
+  'They choose among stored results.': 'since like',
   'They choose instruments.':
     'spans bare-rtt packets tool backend filter frequency off-cpu memory control',
   'They are settings of the protocol.':

@@ -115,10 +115,9 @@ export const MODES: Readonly<Record<string, Mode>> = {
     ...IMPROVED,
   },
   'compare --explain': {
-    cells:   '✓0      !0     !0      !0      !0      .       !0      !0      .       .',
-    // After a longer warm-up the tracer comes first, so that a freeze of 12 s fits into the trial.
+    cells:   '✓0      ✗99    !1      !1      !1      .       !1      !1      .       .',
     command: `compare base tip --explain --blocks 7 ${TIMED.replace('--warmup 1s', '--warmup 3s')} --fail-on regression`,
-    // Only the members of the untimed trials misbehave.
+    // The members misbehave only once a tool is attached.
     awaitsTracer: true,
     omitted: {
       'no start': 'The row of compare has it.',
@@ -135,13 +134,13 @@ export const MODES: Readonly<Record<string, Mode>> = {
     ...IMPROVED,
   },
   'compare --cost': {
-    cells:   '✓0      ✗99    ✗99     ✗99     ✗99     ✗99     ✗99     !0      !0      -1',
+    cells:   '✓0      ✗99    ✗99     ✗99     ✗99     ✗99     ✗99     !1      .       -1',
     command: `compare base tip --cost --nodes 4 ${COMMON} ${GATE}`,
-    instrument: 'valgrind',
+    omitted: { instrument: 'Without Valgrind, CPU time is judged, and the headline says so.' },
     ...IMPROVED,
   },
   'compare --cost --peers': {
-    cells:   '✓0      ✗99    ✗99     ✗99     ✗99     ✗99     ✗99     !0      !1      -1',
+    cells:   '✓0      ✗99    ✗99     ✗99     ✗99     ✗99     ✗99     !1      !1      -1',
     command: `compare base tip --cost --peers 20 ${COMMON} ${GATE}`,
     instrument: 'peers',
     ...IMPROVED,
@@ -171,18 +170,18 @@ export const MODES: Readonly<Record<string, Mode>> = {
     command: `check --against base ${CASE}`,
   },
   'check --case': {
-    cells:   '✓0      ✗99    ✗99     ✗99     !0      ✗99     !0      ✗99     !3      -1',
+    cells:   '✓0      ✗99    ✗99     ✗99     !3      ✗99     !3      ✗99     !3      -1',
     command: `check ${RANDOM}`,
     failedStartMs: 15_000,
   },
   'check --case --against': {
-    cells:   '✓0      ✗99    ✗99     ✗99     !0      ✗99     !0      ✗99     !3      -1',
+    cells:   '✓0      ✗99    ✗99     ✗99     !3      ✗99     !3      ✗99     !3      -1',
     command: `check --against base ${RANDOM}`,
     budgets: { 'one in three': '10m' },
     failedStartMs: 15_000,
   },
   'check --schedule': {
-    cells:   '✓0      ✗99    ✗99     ✗99     !0      ✗99     !0      ✗99     !1      -1',
+    cells:   '✓0      ✗99    ✗99     ✗99     !3      ✗99     !3      ✗99     !1      -1',
     command: `check --runs 3 ${REPLAY}`,
   },
   'check --simulate': {

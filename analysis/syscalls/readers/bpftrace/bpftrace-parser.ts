@@ -7,9 +7,11 @@
  *     @even_data[…the same, index, size, three words of address, words of data]: 1
  *     @seen: N                       the last line: the number of calls that were made
  */
+
+import { StreamingTextDecoder } from '../../../records/text-decoding.ts'
+import { TextLines } from '../../../records/text-lines.ts'
 import { CaptureHeader } from '../capture-header.ts'
 import { LineCounter } from '../line-counter.ts'
-import { PlainLines } from '../plain-lines.ts'
 import type { CaptureParser, ParseOutcome, SyscallSink } from '../syscall.ts'
 import { RecordedCall } from './recorded-call.ts'
 
@@ -25,7 +27,8 @@ const BATCH_CALLS_MAX = 262_144
 
 export class BpftraceParser implements CaptureParser {
   readonly #sink: SyscallSink
-  readonly #lines = new PlainLines()
+  readonly #decoder = new StreamingTextDecoder()
+  readonly #lines = new TextLines()
   readonly #counter = new LineCounter()
   readonly #header = new CaptureHeader()
   #batch = new Map<string, RecordedCall>()
@@ -42,7 +45,7 @@ export class BpftraceParser implements CaptureParser {
   }
 
   push(chunk: Uint8Array): void {
-    for (const line of this.#lines.push(chunk)) this.#line(line)
+    for (const line of this.#lines.push(this.#decoder.push(chunk))) this.#line(line)
   }
 
   end(): ParseOutcome {

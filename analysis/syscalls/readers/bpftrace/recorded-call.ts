@@ -1,5 +1,6 @@
 /** A system call as recorded by our bpftrace program: one line of numbers, plus one line for each datagram. */
 
+import ipaddr from 'ipaddr.js'
 import { uint16 } from '../../../readers/packets/bytes.ts'
 import { errnoName } from '../errno-names.ts'
 import { callName } from '../strace/call-name.ts'
@@ -113,14 +114,8 @@ function peerIn(address: Uint8Array): string {
   return ''
 }
 
-/**
- * Follows RFC 5952, as strace does: the first longest run of zero groups becomes `::`, and a mapped IPv4 address is
- * dotted.
- */
+/** As strace writes it, with a mapped IPv4 address dotted. */
 function ipv6Text(bytes: Uint8Array): string {
-  const groups = Array.from({ length: 8 }, (_, at) => uint16(bytes, 2 * at).toString(16)).join(':')
-  const isMapped = groups.startsWith('0:0:0:0:0:ffff:')
-  return isMapped
-    ? `[::ffff:${bytes.subarray(12).join('.')}]`
-    : new URL(`http://[${groups}]`).hostname
+  const host = new ipaddr.IPv6([...bytes])
+  return host.isIPv4MappedAddress() ? `[::ffff:${host.toIPv4Address()}]` : `[${host}]`
 }

@@ -8,10 +8,12 @@
  * It begins with the start time in milliseconds, or `?` for a call that was in progress when perf attached. The second
  * form is a call interrupted by another thread's line, and the third is its end. perf prints no payloads or addresses.
  */
+
+import { StreamingTextDecoder } from '../../../records/text-decoding.ts'
+import { TextLines } from '../../../records/text-lines.ts'
 import { CaptureHeader } from '../capture-header.ts'
 import { errnoName } from '../errno-names.ts'
 import { LineCounter, type LineKind } from '../line-counter.ts'
-import { PlainLines } from '../plain-lines.ts'
 import { callName } from '../strace/call-name.ts'
 import { internetPeer } from '../strace/datagrams.ts'
 import type {
@@ -43,7 +45,8 @@ type CallStart = { readonly name: string; readonly args: string }
 export class PerfTraceParser implements CaptureParser {
   readonly summary = new SummaryTable()
   readonly #sink: SyscallSink
-  readonly #lines = new PlainLines()
+  readonly #decoder = new StreamingTextDecoder()
+  readonly #lines = new TextLines()
   readonly #counter = new LineCounter()
   readonly #header = new CaptureHeader()
   readonly #unfinishedByTid = new Map<number, CallStart>()
@@ -54,7 +57,7 @@ export class PerfTraceParser implements CaptureParser {
   }
 
   push(chunk: Uint8Array): void {
-    for (const line of this.#lines.push(chunk)) this.#line(line)
+    for (const line of this.#lines.push(this.#decoder.push(chunk))) this.#line(line)
   }
 
   end(): ParseOutcome {

@@ -1,10 +1,9 @@
 /**
- * Splits byte chunks of any size into lines, without colour codes. A line within one chunk is passed on in place. Only
+ * Splits byte chunks of any size into lines. A line within one chunk is passed on in place. Only
  * a line that continues in the next chunk is copied.
  */
 
 import { NEWLINE } from '../../../readers/ascii.ts'
-import { Uncoloured } from '../../../readers/uncoloured.ts'
 
 /**
  * An overlong line loses its middle, because the call's name is at the start and its result at the end. No datagram is
@@ -20,7 +19,6 @@ export type OnLine = (bytes: Uint8Array, from: number, to: number) => void
 
 export class LineSplitter {
   readonly #onLine: OnLine
-  readonly #colours = new Uncoloured()
   /** The incomplete line, with space for one more byte after it. */
   #pendingLine = new Uint8Array(REST_BYTES)
   #length = 0
@@ -29,8 +27,7 @@ export class LineSplitter {
     this.#onLine = onLine
   }
 
-  push(coloured: Uint8Array): void {
-    const chunk = this.#colours.read(coloured)
+  push(chunk: Uint8Array): void {
     // Lines are always passed on as a plain Uint8Array, because polymorphic code would read them at half the speed. The
     // search for line breaks uses the original chunk, because Node's Buffer has a faster `indexOf`.
     const bytes = new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length)

@@ -1,8 +1,9 @@
 /** Sends datagrams through a copy of a member's own socket. That needs Linux 5.6, and the permission to debug the member. */
+
 import { readlinkSync } from 'node:fs'
 import koffi from 'koffi'
 import { hostOf, portOf } from '../../../../analysis/readers/packets/address.ts'
-import { namesIn } from '../../../machine/process-info.ts'
+import { namesIn, unlessGone } from '../../../machine/process-info.ts'
 import { AF_INET, checked, close, MSG_DONTWAIT } from '../../../network/switch/system-calls.ts'
 
 /** These numbers are the same on x64 and arm64. */
@@ -45,9 +46,5 @@ export class BorrowedSocket implements Disposable {
 
 /** Empty if the descriptor has just been closed. */
 function linkOf(path: string): string {
-  try {
-    return readlinkSync(path)
-  } catch {
-    return ''
-  }
+  return unlessGone('', () => readlinkSync(path))
 }

@@ -2,12 +2,10 @@
 
 import { z } from 'zod'
 import type { ProtocolConfig } from '../../../../agent/protocol/config.ts'
-import { FAULTS } from '../../../../analysis/records/fault-kinds.ts'
 import { closest } from '../../../machine/closest.ts'
 import { parseDuration, writeDuration } from '../../../machine/duration.ts'
 import { UserError } from '../../../machine/errors.ts'
 import { refuse } from '../../../machine/option.ts'
-import type { Conditions } from '../../../network/conditions/conditions.ts'
 import type { OwnSetting, OwnSettings, Setting } from '../../../subjects/adapter.ts'
 import { findImplementation, KNOWN, type SubjectSpec } from '../../../subjects/registry.ts'
 import { sampleCommand } from '../../../subjects/sample-command.ts'
@@ -57,10 +55,6 @@ export type SimulatedSubject = Subject & {
   }
 }
 
-class NotSimulatedError extends UserError {
-  override readonly name: string = 'NotSimulatedError'
-}
-
 const COUNT_MAX = 1_000_000
 
 export async function openSimulated(
@@ -70,7 +64,7 @@ export async function openSimulated(
   const { name, simulated } = findImplementation(spec)
   if (simulated === undefined) {
     const names = KNOWN.filter((one) => one.simulated).map((one) => one.name)
-    throw new NotSimulatedError(`${name} has no simulator`, {
+    throw new UserError(`${name} has no simulator`, {
       suggestion: `Simulate ${names.join(', ')} or swimbench, or measure real processes with swimbench run.`,
       exitCode: 2,
     })
@@ -114,23 +108,6 @@ export function valuesOf(own: OwnSettings): Record<string, number | boolean> {
 /** Formats the value as `--set` accepts it. */
 export function ownText({ kind, value }: OwnSetting): string {
   return kind === 'duration' ? writeDuration(Number(value)) : String(value)
-}
-
-export function refuseUnmodelled(
-  { name, unsupported = [] }: SimulatorLaunch,
-  conditions: Conditions,
-): void {
-  const inNoSimulator = Object.values(FAULTS).flatMap(({ condition, backends }) =>
-    condition === undefined || backends.includes('library-simulation') ? [] : condition,
-  )
-  const missing = [...unsupported, ...inNoSimulator].find(
-    (key) => conditions[key] !== undefined && conditions[key] !== false,
-  )
-  if (missing === undefined) return
-  throw new NotSimulatedError(`the ${name} simulator cannot model the condition ${missing}`, {
-    suggestion: 'Use swimbench run for this fault.',
-    exitCode: 2,
-  })
 }
 
 function parseLibrarySetting(

@@ -17,7 +17,7 @@ import { MemberViews } from '../../members/views.ts'
 import { SimulatedProcess, type SimulationObserver } from '../simulated-process.ts'
 import { IdentityViews } from './identity-views.ts'
 import { spareBytes } from './memory.ts'
-import { refuseUnmodelled, type SimulatorLaunch, valuesOf } from './simulated-subject.ts'
+import { type SimulatorLaunch, valuesOf } from './simulated-subject.ts'
 import { SimulatorClock } from './simulator-clock.ts'
 import { SimulatorProcess } from './simulator-process.ts'
 import { stuckAfterS } from './stuck.ts'
@@ -223,7 +223,6 @@ export class SimulatorCluster implements Cluster {
   }
 
   async disturb(requested: Conditions): Promise<Disturbance> {
-    refuseUnmodelled(this.#options.simulator, requested)
     const conditions = {
       ...requested,
       from: this.#listOf(requested.from),

@@ -1,38 +1,43 @@
 """
 Samples the CPU time and the waits of every Python thread, from a hook that the interpreter calls around each function.
 
-Only the time between two calls of the hook counts, so the hook's own cost is charged to no function. It starts no thread, and needs no
-signal or descriptor: swimbench switches it on, and reads its lines, through a mapped file. `analysis/profiles/readers/python-samples.ts`
+Only the time between two calls of the hook counts, so the hook's own cost is charged to no function. `sitecustomize.py` calls `start` for each
+recording. swimbench ends that, and reads its lines, through a mapped file. `analysis/profiles/readers/python-samples.ts`
 describes the lines.
 """
-import itertools
+import _thread
 import mmap
 import os
 import sys
-import threading
+from itertools import chain, count, repeat, takewhile
 from time import monotonic_ns, thread_time_ns
 
 STEP_NS = 50_000
 MEBIBYTE = 1 << 20
-FILE_BYTES = 8 * MEBIBYTE
+# A spinning member fills a recording in a few seconds. The file has room for two, and their stacks.
+RECORDING_MEBIBYTES = 3
+FILE_MEBIBYTES = 8
+FILE_BYTES = FILE_MEBIBYTES * MEBIBYTE
 CALIBRATION_CALLS = 200
 LOOK_AROUND_NS = 500_000_000
 
 
 class Log:
-    """The first byte belongs to swimbench. It is the number of MiB that may be filled, or 0 while nothing is recorded."""
+    """The first byte is the number of MiB that may be filled. swimbench sets it to 0 to end a recording."""
 
     def __init__(self, path):
         with open(path, "w+b") as file:
-            file.truncate(FILE_BYTES)
+            # With a sparse file, a full disk would end the process.
+            file.write(bytes(FILE_BYTES))
+            file.flush()
             self.shared = mmap.mmap(file.fileno(), FILE_BYTES)
         # Pages that were first touched later would look like a leak.
         self.shared[:] = bytes(FILE_BYTES)
         self.shared.seek(1)
-        self.numbers = itertools.count(1)
+        self.numbers = count(1)
         # Each value also keeps its code alive, so that no other gets its id.
         self.nodes = {}
-        # The kernel's id of each thread that has a hook, by Python's.
+        # The kernel's id of each known thread, by Python's.
         self.tids = {}
         self.looked_ns = 0
 
@@ -41,6 +46,9 @@ class Log:
         # A node is always written, or later samples would lack it. The last MiB is kept for those.
         if self.shared.tell() + len(line) < FILE_BYTES:
             self.shared.write(line)
+
+    def switch_on(self):
+        self.shared[0] = min(self.shared.tell() // MEBIBYTE + 1 + RECORDING_MEBIBYTES, FILE_MEBIBYTES - 1)
 
     def has_room(self):
         return self.shared.tell() < self.shared[0] * MEBIBYTE
@@ -64,7 +72,7 @@ class Log:
         """A loop without calls never enters the hook, so another thread has to say where it is."""
         self.looked_ns = now_ns
         for thread, frame in sys._current_frames().items():
-            if thread in self.tids and thread != threading.get_ident():
+            if thread in self.tids and thread != _thread.get_ident():
                 self.write("seen", self.node_of(frame, None), self.tids[thread], now_ns)
 
     def add(self, parent, key, code, name, file):
@@ -88,8 +96,7 @@ def make_hook(switch, bias_ns, step_ns, sample):
         nonlocal left_ns, owed_ns
         now_ns = clock()
         if not switch[0]:
-            left_ns = 0
-            return
+            return sys.setprofile(None)
         if now_ns - left_ns > bias_ns:
             owed_ns += now_ns - left_ns - bias_ns
         if owed_ns >= step_ns:
@@ -101,7 +108,7 @@ def make_hook(switch, bias_ns, step_ns, sample):
 
 def make_sampler(log):
     """For one thread. The time since the hook was left belongs to one function, and is the only time that can have had a wait."""
-    tid = log.tids[threading.get_ident()] = threading.get_native_id()
+    tid = log.tids[_thread.get_ident()] = _thread.get_native_id()
     away_ns = 0
 
     def sample(frame, event, argument, from_ns, to_ns, owed_ns):
@@ -141,20 +148,57 @@ def measure_bias():
     return sorted(gaps)[len(gaps) // 4]
 
 
-def install(folder):
-    log = Log(os.path.join(folder, "%d.samples" % os.getpid()))
-    bias_ns = measure_bias()
+def start_in_thread(*_):
+    sys.setprofile(make_hook(log.shared, bias_ns, STEP_NS, make_sampler(log)))
 
-    def start_in_thread(*_):
-        sys.setprofile(make_hook(log.shared, bias_ns, STEP_NS, make_sampler(log)))
 
-    def leave_child_alone():
-        sys.setprofile(None)
-        threading.setprofile(None)
+def make_hook_setter():
+    """Returns a function after which each running thread calls `start_in_thread` at its next call or return."""
+    if sys.version_info >= (3, 12):
+        return lambda: sys._setprofileallthreads(start_in_thread)
+    from ctypes import PYFUNCTYPE, c_int, c_void_p, pythonapi
 
-    os.register_at_fork(after_in_child=leave_child_alone)
-    threading.setprofile(start_in_thread)
-    start_in_thread()
+    def function(name, *types):
+        return PYFUNCTYPE(*types)((name, pythonapi))
+
+    interpreter = function("PyInterpreterState_Main", c_void_p)()
+    first_of = function("PyInterpreterState_ThreadHead", c_void_p, c_void_p)
+    next_of = function("PyThreadState_Next", c_void_p, c_void_p)
+    set_profile = function("_PyEval_SetProfile", c_int, c_void_p, c_void_p, c_void_p)
+    callback = PYFUNCTYPE(c_int, c_void_p, c_void_p, c_int, c_void_p)(lambda *_: start_in_thread() or 0)
+
+    def set_hooks():
+        # A loop in Python could lose the GIL, and then use the state of a thread that has ended. These iterators run no bytecode.
+        threads = []
+        first = map(threads.append, map(first_of, [interpreter]))
+        others = map(threads.append, takewhile(bool, map(next_of, threads)))
+        list(chain(first, others, map(set_profile, threads, repeat(callback), repeat(None))))
+
+    return set_hooks
+
+
+def start(folder):
+    global log
+    log = log or Log(os.path.join(folder, "%d.samples" % os.getpid()))
+    # The thread that imports `threading` would pass for the main one.
+    threading = sys.modules.get("threading")
+    if threading:
+        threading.setprofile(start_in_thread)
+        log.tids.update((thread.ident, thread.native_id) for thread in threading.enumerate())
+    log.look_around(monotonic_ns())
+    log.switch_on()
+    set_hooks()
+    sys.setprofile(None)
+
+
+def leave_child_alone():
+    sys.setprofile(None)
+    if "threading" in sys.modules:
+        sys.modules["threading"].setprofile(None)
 
 
 START_FOLDER = os.getcwd()
+log = None
+bias_ns = measure_bias()
+set_hooks = make_hook_setter()
+os.register_at_fork(after_in_child=leave_child_alone)

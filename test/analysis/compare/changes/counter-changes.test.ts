@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { seededRandom } from '../../../../agent/index.ts'
+import { seededRandom } from '../../../../agent/runtime/random.ts'
 import { counterChanges } from '../../../../analysis/compare/changes/counter-changes.ts'
 import type { Side } from '../../../../analysis/records/comparison.ts'
 import type { Counters } from '../../../../analysis/records/counters.ts'

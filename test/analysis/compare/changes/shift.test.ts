@@ -37,22 +37,38 @@ describe('a shift', () => {
     assert.equal(shift([5, 5], [5, 5], { threshold: () => 0, alpha: 6 }), undefined)
   })
 
-  // The shift exceeds half the threshold by 15. Six tests share alpha, so t must reach 4.03 with 31 degrees of freedom.
+  // The shift exceeds half the threshold by 15. Eight tests share alpha, so t must reach about 4.1 with 31 degrees of freedom.
   test('must be significant at the variance that counting alone causes', () => {
     const found = (varianceMin: number) =>
       shift([1e6, 1e6], [1e6 + 20, 1e6 + 20], { varianceMin: () => varianceMin }) !== undefined
-    assert.deepEqual([found(210), found(235)], [true, false])
+    assert.deepEqual([found(200), found(235)], [true, false])
   })
 
-  test('must be significant at the variance between members', () => {
-    const found = (spread: number) => {
-      const [base, candidate] = [
-        clusters([1e6, 1e6], spread),
-        clusters([1e6 + 20, 1e6 + 20], -spread),
-      ]
-      return shiftOf({ base, candidate }, CRITERION) !== undefined
-    }
-    assert.deepEqual([found(15), found(16)], [true, false])
+  test('must be significant at the variance between members of one role', () => {
+    const noisy = (level: number, spread: number) => [
+      ...clusters([level - 1], spread),
+      ...clusters([level + 1], -spread),
+    ]
+    const found = (spread: number) =>
+      shiftOf({ base: noisy(1e6, spread), candidate: noisy(1e6 + 20, spread) }, CRITERION) !==
+      undefined
+    assert.deepEqual([found(12), found(18)], [true, false])
+  })
+
+  // These counts of `openat` are from a real comparison.
+  test('is found if the seed has nine times the share of another member', () => {
+    const candidate = [
+      [437, 47, 49, 48],
+      [426, 47, 47, 47],
+    ]
+    const base = candidate.map((members) => members.map(() => 0))
+    assert.ok(shiftOf({ base, candidate }, { ...CRITERION, alpha: 0.002 / 20 }))
+  })
+
+  test('is found if another member of each cluster has most of it', () => {
+    const candidate = [437, 426, 431, 440].map((most, at) => [47, 47, 47].toSpliced(at, 0, most))
+    const base = candidate.map((members) => members.map(() => 0))
+    assert.ok(shiftOf({ base, candidate }, { ...CRITERION, alpha: 0.002 / 20 }))
   })
 
   test('is found despite differences of role that both sides share', () => {
@@ -103,12 +119,11 @@ describe('rates', () => {
   })
 })
 
-// Trimmed, the values have a mean of 20 ± spread, and 29 degrees of freedom need a t of 4.06.
 test('a shift is found despite one outlier on each end, within the spread of the rest', () => {
   const found = (spread: number) => {
-    const candidate = clusters([1e6 + 20, 1e6 + 20], spread)
+    const candidate = [...clusters([1e6 + 19], spread), ...clusters([1e6 + 21], -spread)]
     candidate[0].splice(0, 2, 1e6 - 980, 1e6 + 1020)
     return shiftOf({ base: clusters([1e6, 1e6]), candidate }, CRITERION) !== undefined
   }
-  assert.deepEqual([found(19), found(19.5)], [true, false])
+  assert.deepEqual([found(18), found(20)], [true, false])
 })

@@ -16,20 +16,20 @@ const UNUSABLE = { verdict: 'inconclusive', evidence: [usableRun(false)] }
 for (const [name, changes, mark, codes] of [
   ['equivalence', {}, 'good', [0, 0, 0, 0]],
   ['an improvement', { verdict: 'improvement' }, 'good', [0, 0, 0, 0]],
-  ['a regression', { verdict: 'regression' }, 'bad', [0, 99, 99, 0]],
+  ['a regression', { verdict: 'regression' }, 'bad', [0, 99, 99, 99]],
   ['no verdict', { verdict: 'inconclusive' }, 'attention', [0, 0, 0, 3]],
   [
     'another regression',
     { changes: [{ verdict: 'improvement' }, { verdict: 'regression' }] },
     'bad',
-    [0, 0, 99, 0],
+    [0, 99, 99, 99],
   ],
-  ['a flaw', { flaws: [{ kind: 'late-acks' }] }, 'attention', [0, 0, 0, 0]],
+  ['a flaw', { flaws: [{ kind: 'late-acks' }] }, 'attention', [0, 1, 1, 1]],
   [
     'missed deliveries',
-    { metrics: [{ metric: 'updates.missed', change: null, baseLevel: 0, candidateLevel: 0.001 }] },
+    { metrics: [{ metric: 'updates.missed', change: null, baseLevel: 0, candidateLevel: 0.02 }] },
     'attention',
-    [0, 0, 0, 0],
+    [0, 1, 1, 1],
   ],
   [
     'misses of the base alone',
@@ -37,25 +37,25 @@ for (const [name, changes, mark, codes] of [
     'good',
     [0, 0, 0, 0],
   ],
-  ['one failed run of the base', failing(count(1), count(0)), 'attention', [0, 0, 0, 0]],
+  ['one failed run of the base', failing(count(1), count(0)), 'good', [0, 0, 0, 0]],
   [
     'missing evidence',
     { evidence: [usableRun(true), { name: 'RTT', isPresent: false }] },
     'attention',
-    [0, 0, 0, 0],
+    [0, 1, 1, 1],
   ],
   ['no usable run', UNUSABLE, 'attention', [0, 1, 1, 1]],
   [
     'one program on both sides',
     { verdict: 'inconclusive', flaws: [{ kind: 'shared-file' }] },
-    'bad',
-    [0, 1, 1, 3],
+    'attention',
+    [0, 1, 1, 1],
   ],
   [
     'a blamed candidate',
     { ...UNUSABLE, verdict: 'regression', ...failing(count(0), EXITS, 'candidate') },
     'bad',
-    [0, 99, 99, 3],
+    [0, 99, 99, 99],
   ],
   ['a repair', { ...UNUSABLE, ...failing(EXITS, count(0), 'base') }, 'attention', [0, 0, 0, 3]],
   [
@@ -73,20 +73,20 @@ for (const [name, changes, mark, codes] of [
   [
     'two sides that hang',
     { ...UNUSABLE, ...failing(count(8), count(8), 'both') },
-    'bad',
-    [0, 1, 1, 3],
+    'attention',
+    [0, 1, 1, 1],
   ],
   [
     'a base that exits and a candidate that hangs',
     { ...UNUSABLE, ...failing(EXITS, count(8), 'both') },
-    'bad',
-    [1, 1, 1, 3],
+    'attention',
+    [1, 1, 1, 1],
   ],
   [
     'a base that hangs and a candidate that exits',
     { ...UNUSABLE, ...failing(count(8), EXITS, 'both') },
-    'bad',
-    [1, 1, 1, 3],
+    'attention',
+    [1, 1, 1, 1],
   ],
   [
     'a base that never starts',
@@ -98,7 +98,7 @@ for (const [name, changes, mark, codes] of [
     'a candidate that never starts',
     { verdict: 'regression', ...failing(count(0), NEVER_STARTS, 'candidate') },
     'bad',
-    [1, 99, 99, 1],
+    [1, 99, 99, 99],
   ],
   [
     'the verdict of an earlier release',
@@ -116,9 +116,9 @@ for (const [name, changes, mark, codes] of [
       ],
     },
     'attention',
-    [0, 0, 0, 0],
+    [0, 1, 1, 1],
   ],
-  ['an empty list of evidence', { evidence: [] }, 'attention', [0, 0, 0, 0]],
+  ['an empty list of evidence', { evidence: [] }, 'attention', [0, 1, 1, 1]],
 ]) {
   test(`a comparison with ${name} is ${mark}, with the codes ${codes}`, () => {
     const decision = ruleOnStored({
@@ -164,7 +164,7 @@ test('a settled comparison keeps what denies its ✓', () => {
   const markWith = (evidence) =>
     decideComparison({ verdict: 'equivalent' }, [{ required: [usableRun(true)], ...evidence }])
       .ruling.mark
-  const failures = (base) => ({ failures: { base: count(base), candidate: count(0) } })
+  const failures = (failed) => ({ failures: { base: count(0), candidate: count(failed) } })
   assert.deepEqual([failures(0), failures(1), { findings: [{ code: 'a' }] }].map(markWith), [
     'good',
     'attention',

@@ -10,7 +10,6 @@ import { rowsOf } from '../../../../analysis/compare/judgement/rows.ts'
 import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
 import { storedComparisonDocument } from '../../../../analysis/compare/report/comparison-document.ts'
 import { withDecision } from '../../../../analysis/compare/report/comparison-verdict.ts'
-import { gateNote } from '../../../../analysis/compare/report/gate-note.ts'
 import { scopeOf } from '../../../../analysis/compare/report/scope.ts'
 import { withCostSection } from '../../../../analysis/compare/sections/cost-section.ts'
 import {
@@ -20,7 +19,6 @@ import {
 import { blamesChangedFunction } from '../../../../analysis/cost/report/cost-text.ts'
 import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
 import { shortForm } from '../../../../analysis/documents/short-form.ts'
-import { decide } from '../../../../analysis/judgement/decide.ts'
 import { parseComparison } from '../../../../analysis/records/comparison.ts'
 import { usableRun } from '../../../../analysis/records/evidence.ts'
 import { plain } from '../../../../harness/cli/terminal/paint.ts'
@@ -58,7 +56,6 @@ const NOISE = { noise: { 'idle.instructions': 0.1 } }
 const NOISY = measuredCost(NOISE, NOISE)
 const BROKEN = measuredCost({ ...LAZY, count: 8 }, { isCounted: false, count: 8 })
 const NOT_SLOWER = { factor: 0.97, spread: 0.045 }
-const BOUNDED = { spread: 0.1, timingBound: 0.15 }
 const OPEN = { spread: 0.2 }
 const SLOW_PROBES = {
   ...{
@@ -73,78 +70,42 @@ const SLOW_PROBES = {
   ...{ verdict: 'inconclusive', clause: 'more probes are slow' },
 }
 
+const REGRESSION = 'regression bad 0,99,99,99 Regression'
+const IMPROVEMENT = 'improvement good 0,0,0,0 Improvement'
+const NO_REGRESSION = 'equivalent good 0,0,0,0 No regression'
+const INCONCLUSIVE = 'inconclusive attention 0,0,0,3 Inconclusive'
+const NOT_MEASURED = 'inconclusive attention 0,1,1,1 Not measured'
+const slowProbes = (row) => ({ extraRows: [{ ...SLOW_PROBES, ...row }] })
+
 // The codes are those without --fail-on, and with `regression`, `any-regression` and `inconclusive`.
 for (const [name, timing, counted, expected] of [
-  ['the same cost', {}, costing(1), 'equivalent good 0,0,0,0 No regression'],
-  ['a higher cost', {}, costing(2), 'equivalent bad 0,0,99,0 Regression'],
-  ['a lower cost', {}, costing(0.5), 'equivalent good 0,0,0,0 Improvement'],
-  ['a higher cost and open timings', OPEN, costing(2), 'inconclusive bad 0,0,99,3 Regression'],
-  ['a lower cost and open timings', OPEN, costing(0.5), 'inconclusive attention 0,0,0,3'],
-  [
-    'a higher cost and faster acks',
-    { factor: 0.5 },
-    costing(2),
-    'improvement bad 0,0,99,0 Regression',
-  ],
-  ['a lower cost and slower acks', { factor: 2 }, costing(0.5), 'regression bad 0,99,99,0'],
-  ['undecided counts', {}, NOISY, 'equivalent attention 0,0,0,0 Inconclusive'],
-  ['no counted run', {}, costing(1, { runs: [] }), 'equivalent attention 0,0,0,0 Inconclusive'],
-  [
-    'unfinished counts',
-    {},
-    costing(0.5, { isUnfinished: true }),
-    'equivalent attention 0,0,0,0 Inconclusive',
-  ],
-  ['a failure among peers', {}, BROKEN, 'equivalent bad 0,0,99,0 Regression'],
+  ['the same cost', {}, costing(1), NO_REGRESSION],
+  ['a higher cost', {}, costing(2), REGRESSION],
+  ['a lower cost', {}, costing(0.5), IMPROVEMENT],
+  ['a higher cost and open timings', OPEN, costing(2), REGRESSION],
+  ['a lower cost and open timings', OPEN, costing(0.5), INCONCLUSIVE],
+  ['a higher cost and faster acks', { factor: 0.5 }, costing(2), REGRESSION],
+  ['a lower cost and slower acks', { factor: 2 }, costing(0.5), REGRESSION],
+  ['undecided counts', {}, NOISY, INCONCLUSIVE],
+  ['no counted run', {}, costing(1, { runs: [] }), NOT_MEASURED],
+  ['unfinished counts', {}, costing(0.5, { isUnfinished: true }), NOT_MEASURED],
+  ['a failure among peers', {}, BROKEN, REGRESSION],
   [
     'changed code that never ran',
     {},
     costing(1, { changed: [{ ...RAN, ran: false }] }),
-    'equivalent attention 0,0,0,0 Not measured',
+    INCONCLUSIVE,
   ],
-  ['timings within the bound', BOUNDED, costing(1), 'inconclusive good 0,0,0,3 No regression'],
-  [
-    'a lower cost and bounded timings',
-    BOUNDED,
-    costing(0.5),
-    'inconclusive good 0,0,0,3 Improvement',
-  ],
-  [
-    'timings beyond the bound',
-    { ...BOUNDED, spread: 0.2 },
-    costing(1),
-    'inconclusive attention 0,0,0,3',
-  ],
-  [
-    'bounded timings that look worse',
-    { ...BOUNDED, factor: 1.045, spread: 0.02 },
-    costing(1),
-    'inconclusive attention 0,0,0,3',
-  ],
-  [
-    'a row that looks worse',
-    { extraRows: [{ ...SLOW_PROBES, looksWorse: true }] },
-    costing(1),
-    'equivalent attention 0,0,0,0 Inconclusive',
-  ],
-  [
-    'a row that is worse',
-    { extraRows: [{ ...SLOW_PROBES, verdict: 'regression' }] },
-    costing(1),
-    'equivalent bad 0,0,99,0 Regression',
-  ],
-  ['acks that may be faster', NOT_SLOWER, undefined, 'inconclusive good 0,0,0,0 No regression'],
-  [
-    'acks that may be slower',
-    { ...NOT_SLOWER, factor: 1.03 },
-    undefined,
-    'inconclusive attention 0,0,0,3',
-  ],
+  ['the same cost and timings within 15 %', { spread: 0.1 }, costing(1), INCONCLUSIVE],
+  ['a row that looks worse', slowProbes({ looksWorse: true }), costing(1), INCONCLUSIVE],
+  ['a row that is worse', slowProbes({ verdict: 'regression' }), costing(1), REGRESSION],
+  ['acks that may be faster', NOT_SLOWER, undefined, NO_REGRESSION],
+  ['acks that may be slower', { ...NOT_SLOWER, factor: 1.03 }, undefined, INCONCLUSIVE],
   [
     'recorded acks that may be faster',
     { ...NOT_SLOWER, design: 'recorded' },
     undefined,
-    'inconclusive attention 0,0,0,3',
+    INCONCLUSIVE,
   ],
 ]) {
   test(`a plain comparison with ${name} is ${expected}`, () => {
@@ -167,16 +128,6 @@ test('a regression between two runs of one program is a chance difference', () =
   assert.deepEqual([codesOf(true), codesOf(false)], [['chance-difference'], []])
 })
 
-test('a row that only looks worse denies the check mark, and fails no gate', () => {
-  const { evidence } = compared({})
-  const { mark, exitCodes } = decide({
-    evidence,
-    findings: ['looks-worse'],
-    gates: ['any-regression'],
-  })
-  assert.deepEqual([mark, ...Object.values(exitCodes)], ['attention', 0, 0])
-})
-
 const FUNCTIONS = [{ ...RAN, phase: 'join', base: 0, candidate: 500_000, isChanged: true }]
 
 test('the larger regression leads, with the counted function as the next step', () => {
@@ -193,15 +144,6 @@ test('the larger regression leads, with the counted function as the next step', 
     ofCost.flaws.map(({ kind }) => kind),
     ['cost-regression'],
   )
-})
-
-test('a gate that lets a ✗ pass names the one that would not', () => {
-  const named = (comparison, gate) =>
-    gateNote(comparison, [gate], false)?.match(/--fail-on (\S+)/)[1]
-  assert.equal(named(compared(OPEN, costing(2)), 'regression'), 'any-regression')
-  assert.equal(named(compared({}, costing(2)), 'inconclusive'), 'any-regression')
-  assert.equal(named(compared({ factor: 2 }), 'inconclusive'), 'regression')
-  assert.equal(named(compared(NOT_SLOWER), 'regression'), undefined)
 })
 
 test('a counted function whose name only contains that of a changed one is not a changed function', () => {
@@ -226,20 +168,14 @@ test('the sides are traced for what the counts neither cover nor explain', () =>
     )
 })
 
-test('failures that blame a side replace the missing runs as evidence', () => {
-  const codeWith = (code) =>
-    decide({ evidence: [usableRun(0)], findings: [code], gates: ['a'] }).exitCodes.a
-  assert.deepEqual(['candidate-failed', 'base-repaired', 'failed-runs'].map(codeWith), [0, 0, 1])
-})
-
-test('a profile that lacks names and unfinished trials leave the ✓, and missing blocks do not', () => {
+test('a profile that lacks names leaves the ✓, and a stage that was cut short does not', () => {
   const markWith = (code) =>
     decideComparison({ verdict: 'equivalent', warnings: [{ code }] }, [
       { required: [usableRun(1)] },
     ]).ruling.mark
   assert.deepEqual(['python-unnamed', 'out-of-time', 'before-the-end'].map(markWith), [
     'good',
-    'good',
+    'attention',
     'attention',
   ])
 })
@@ -257,18 +193,18 @@ test('a changed file that the replay does not load is named, and denies the ✓ 
   }
   for (const name of ['sealed-stream', 'stream-exchange']) {
     const { mark, exitCodes, sentence } = decisionWith(`agent/transport/${name}.ts`)
-    assert.deepEqual([mark, ...Object.values(exitCodes)], ['attention', 0, 0, 0, 0])
+    assert.deepEqual([mark, ...Object.values(exitCodes)], ['attention', 0, 0, 0, 3])
     assert.ok(sentence.includes(name))
   }
 })
 
-test('counting that was begun and failed denies the ✓, and changes no exit code', () => {
+test('counting that was begun and failed fails the gate', () => {
   const { findings } = withCounted({ warnings: [] }, 'the agent would take too long')
   const stage = { required: [usableRun(1)], findings }
   const { verdict, decision } = withDecision(decideComparison(compared({}), [stage]))
   assert.deepEqual(
     [verdict, decision.mark, ...Object.values(decision.exitCodes)],
-    ['equivalent', 'attention', 0, 0, 0, 0],
+    ['inconclusive', 'attention', 0, 1, 1, 1],
   )
   assert.match(decision.sentence, /would take too long/)
 })
@@ -281,7 +217,7 @@ test('growth is no leak if the counts ended before its soak', () => {
     const { mark, exitCodes } = compared({}, counted).decision
     return [mark, exitCodes['any-regression']]
   }
-  assert.deepEqual(outcomeWith(1, true), ['attention', 0])
+  assert.deepEqual(outcomeWith(1, true), ['attention', 1])
   assert.deepEqual(outcomeWith(2, true), ['bad', 99])
   assert.deepEqual(outcomeWith(1, undefined), ['bad', 99])
 })
@@ -294,14 +230,14 @@ test('interrupted counts keep their first answer, without a tick', () => {
   assert.doesNotMatch(noisy.details.join(), /fewer/)
 })
 
-test('--all fails any-regression for a count that is within the margin of its section', () => {
+test('--all fails the gate for a count that is within the margin of its section', () => {
   const [counted, timed] = [{ ...costing(1.1), flags: [] }, compared({})]
   const all = withCostSection(timed, counted, 0.05)
   const added = plainRegressions(all, timed, plainCounts(counted, 0.05))
   const { verdict, decision } = withDecision(
     decideComparison(all, [{ required: [usableRun(1)] }, added]),
   )
-  assert.equal(`${verdict} ${Object.values(decision.exitCodes)}`, 'equivalent 0,0,99,0')
+  assert.equal(`${verdict} ${Object.values(decision.exitCodes)}`, 'regression 0,99,99,99')
   assert.equal(decision.sentence, compared({}, counted).decision.sentence)
 })
 
@@ -335,7 +271,7 @@ test('a harmless commit on a busy machine has a short summary without a warning'
   }
   const extraRows = [{ ...SLOW_PROBES, id: 'p99', name: 'RTT p99' }, SLOW_PROBES]
   const comparison = compared(
-    { ...BOUNDED, warnings, extraRows, unjudged: ['failure detection'], isAckedEarly: true },
+    { warnings, extraRows, unjudged: ['failure detection'], isAckedEarly: true },
     costing(1, { changed: [RAN, unrun, unrun], unjudged: ['go.mod'] }),
   )
   const document = storedComparisonDocument(comparison)

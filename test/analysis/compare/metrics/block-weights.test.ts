@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { blockWeights } from '../../../../analysis/compare/metrics/block-weights.ts'
-import { compareSides } from '../../../../analysis/index.ts'
+import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
 import { weightedMean } from '../../../../analysis/statistics/weighted-mean.ts'
 import { normalFrom } from '../../../support/simulated-runs.ts'
 

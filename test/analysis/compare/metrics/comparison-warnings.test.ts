@@ -87,7 +87,7 @@ describe('a comparison warns', () => {
     }))
     const warnings = warningsOf(base, candidate)
     assert.equal(
-      warnings.get('different-machines'),
+      warnings.get('different-host'),
       'machine differs: base has vm, candidate has other',
     )
     assert.equal(
@@ -95,6 +95,10 @@ describe('a comparison warns', () => {
       'transport differs: base has linux, candidate has linux and dgram',
     )
     assert.equal(warnings.get('dirty-tree'), undefined)
+    const [old, fast] = ['old', 'fast'].map((cpuModel) =>
+      side(cpuModel, () => ({ circumstances: { cpuModel } })),
+    )
+    assert.ok(warningsOf(old, fast).has('different-machines'))
     const recorded = warningsOf(base, candidate, { design: 'recorded' })
     assert.match(recorded.get('dirty-tree') ?? '', /^3 runs of candidate .*candidate-7/)
   })

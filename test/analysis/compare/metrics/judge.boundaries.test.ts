@@ -157,5 +157,5 @@ test('options may have three primary metrics and a margin at the noise floor, bu
 
 test('the level of a look is the same in every comparison with the same plan', () => {
   assert.deepEqual(sequentialDesign(8), { looks: [8], alpha: 0.05 })
-  assert.deepEqual(sequentialDesign(12), { looks: [8, 10, 12], alpha: 0.0254 })
+  assert.deepEqual(sequentialDesign(12), { looks: [8, 10, 12], alpha: 0.0248 })
 })

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { sequentialDesign } from '../../../../analysis/compare/metrics/sequential.ts'
-import { compareSides } from '../../../../analysis/index.ts'
+import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
+import { isLargeChange, sequentialDesign } from '../../../../analysis/compare/metrics/sequential.ts'
+import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
 import { simulatedSides } from '../../../support/simulated-runs.ts'
 
 test('looks are at even counts and end with the plan; more looks lower the level', () => {
@@ -38,4 +39,18 @@ test('in 95 % of comparisons, the interval of every look contains the true chang
     }).filter(Boolean).length / 300
   const [adjusted, plain] = [missesAt(design.alpha), missesAt(0.05)]
   assert.ok(adjusted <= 0.07 && plain > 0.08, `${adjusted}, ${plain}`)
+})
+
+test('four blocks show a doubling, and a bias of 5 % that they share makes no large change', () => {
+  const random = seededRandom(1)
+  const normal = () => Math.sqrt(-2 * Math.log(1 - random())) * Math.cos(2 * Math.PI * random())
+  const shareOfLarge = (ratio: number, blocks: number): number => {
+    const rounds = Array.from({ length: 500 }, () => {
+      const bias = Math.log(ratio) + 0.05 * normal()
+      return Array.from({ length: blocks }, () => bias + 0.045 * normal())
+    })
+    return rounds.filter(isLargeChange).length / rounds.length
+  }
+  assert.deepEqual([shareOfLarge(1, 4), shareOfLarge(1, 8), shareOfLarge(2, 3)], [0, 0, 0])
+  assert.ok(shareOfLarge(2, 4) > 0.95 && shareOfLarge(0.5, 4) > 0.95)
 })

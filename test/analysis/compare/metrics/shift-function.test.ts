@@ -36,10 +36,9 @@ describe('the shift function', () => {
     const candidate = samplesOf({ runs: 7, samples: 1000, factor: 1.3 }, normal)
     const { points, runs } = shiftFunction(encoded(base), encoded(candidate), { seed: 1 })
     assert.deepEqual(runs, { base: 6, candidate: 7 })
-    for (const { quantile, baseS, candidateS, differenceS, change } of points) {
+    for (const { quantile, baseS, candidateS, change } of points) {
       assert.ok(Math.abs(baseS / nearestRank(base, quantile) - 1) < 1 / 300, `${quantile}`)
       assert.ok(Math.abs(candidateS / nearestRank(candidate, quantile) - 1) < 1 / 300)
-      assert.equal(differenceS, candidateS - baseS)
       assert.ok(Math.abs(change - (candidateS / baseS - 1)) < 1e-12)
     }
   })
@@ -55,9 +54,9 @@ describe('the shift function', () => {
     const same = encoded(samplesOf({ runs: 8, samples: 500, factor: 1 }, normalFrom(2)), true)
     const { points, paired } = shiftFunction(same, same, { seed: 1 })
     assert.equal(paired, true)
-    for (const { band } of points) assert.deepEqual(band, [0, 0])
+    for (const { changeBand } of points) assert.deepEqual(changeBand, [0, 0])
     const few = shiftFunction(same.slice(0, 5), same.slice(0, 5), { seed: 1 })
-    assert.ok(few.points.length > 0 && few.points.every(({ band }) => band === null))
+    assert.ok(few.points.length > 0 && few.points.every(({ changeBand }) => changeBand === null))
   })
 
   test('is reproducible from its seed', () => {
@@ -76,7 +75,7 @@ describe('the shift function', () => {
       const candidate = samplesOf({ runs: 10, samples: 200, factor }, normal)
       const options = { seed: 1, resamples: 200 }
       const { points } = shiftFunction(encoded(base), encoded(candidate), options)
-      return points.find(({ quantile }) => quantile === 0.5)?.band ?? [0, 0]
+      return points.find(({ quantile }) => quantile === 0.5)?.changeBand ?? [0, 0]
     }
     const bands = Array.from({ length: 60 }, () => medianOf(1))
     assert.ok(bands.filter(([low, high]) => low <= 0 && 0 <= high).length >= 54)
@@ -84,16 +83,14 @@ describe('the shift function', () => {
     assert.ok(low > 0)
   })
 
-  test('reports and skips unreadable histograms', () => {
+  test('skips unreadable histograms', () => {
     const good = encoded(samplesOf({ runs: 6, samples: 200, factor: 1 }, normalFrom(5)))
-    const { problems, runs, points } = shiftFunction(
+    const { runs, points } = shiftFunction(
       [...good, { encoded: 'junk' }],
       [{ encoded: '' }, ...good],
       { seed: 1 },
     )
     assert.deepEqual(runs, { base: 6, candidate: 6 })
-    assert.match(problems[0] ?? '', /^histogram 7 of the base: /)
-    assert.match(problems[1] ?? '', /^histogram 1 of the candidate: /)
     assert.ok(points.length > 0)
   })
 

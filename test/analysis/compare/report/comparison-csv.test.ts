@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import Papa from 'papaparse'
 import { comparisonCsv } from '../../../../analysis/compare/report/comparison-csv.ts'
-import { splitCsvLine } from '../../../../analysis/records/csv.ts'
 import { sampleView } from '../../../support/sample-comparison.ts'
 
 describe('a comparison as CSV', () => {
   const { comparison } = sampleView({ change: 0.2 })
 
   test('has the numbers unrounded, and as many cells in each row', () => {
-    const [head = '', ...rows] = comparisonCsv(comparison).trimEnd().split('\n').map(splitCsvLine)
+    const [head = '', ...rows] = Papa.parse(comparisonCsv(comparison).trimEnd()).data
     const cell = (row: number, name: string) => rows[row]?.[(head ?? []).indexOf(name)]
     assert.equal(rows.length, comparison.metrics.length)
     for (const row of rows) assert.equal(row?.length, head?.length)

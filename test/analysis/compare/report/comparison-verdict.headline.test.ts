@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { verdictLabel } from '../../../../analysis/compare/metrics/leaning.ts'
-import {
-  decisionOf,
-  verdictSentences,
-} from '../../../../analysis/compare/report/comparison-verdict.ts'
+import { decisionOf } from '../../../../analysis/compare/report/comparison-verdict.ts'
 import { VERDICT_TONES } from '../../../../analysis/documents/verdict-tones.ts'
 
 const metric = (title: string, verdict: string, more = {}) => ({
@@ -61,37 +58,44 @@ describe('a change outside the primary metrics', () => {
   for (const [name, verdict, changes, more, order, label] of [
     ['leads if RTT is open', 'inconclusive', [call, slow], {}, 'xSlow', WORSE],
     ['leads if RTT is the same', 'equivalent', [fast, call], {}, 'xCall', WORSE],
-    ['explains a regression', 'regression', [call, slow], {}, 'xRtt xSlow'],
-    ['explains it by a system call, without a function', 'regression', [call], {}, 'xRtt xCall'],
-    ['does not excuse a regression', 'regression', [fast], {}, 'xRtt'],
+    ['explains a regression', 'regression', [call, slow], {}, 'xRtt xSlow', WORSE],
+    [
+      'explains it by a system call, without a function',
+      'regression',
+      [call],
+      {},
+      'xRtt xCall',
+      WORSE,
+    ],
+    ['does not excuse a regression', 'regression', [fast], {}, 'xRtt', WORSE],
     ['outweighs an improvement', 'improvement', [fast, slow], {}, 'xSlow', WORSE],
-    ['explains an improvement', 'improvement', [fast], {}, 'xRtt xFast'],
+    ['explains an improvement', 'improvement', [fast], {}, 'xRtt xFast', BETTER],
     ['leads as an improvement', 'equivalent', [fast], {}, 'xFast', BETTER],
-    ['does not hide a likely slowdown', 'inconclusive', [fast], seemsSlower, 'xRtt'],
+    [
+      'does not hide a likely slowdown',
+      'inconclusive',
+      [fast],
+      seemsSlower,
+      'xRtt',
+      'Inconclusive',
+    ],
     [
       'does not hide a flaw',
       'equivalent',
       [fast],
       flaw('not-probing'),
-      'xRtt xFlaw',
-      'No regression',
+      'xFlaw xRtt',
+      'Not measured',
     ],
     [
       'is not named for one program',
       'equivalent',
       [slow],
       flaw('identical-programs'),
-      'xRtt xFlaw',
-      'No regression',
+      'xFlaw xRtt',
+      'Inconclusive',
     ],
-    [
-      'is not named in an A/A test',
-      'equivalent',
-      [slow],
-      { isSelf: true },
-      'xRtt',
-      'No regression',
-    ],
+    ['is not named in an A/A test', 'equivalent', [slow], { isSelf: true }, 'xRtt', 'Inconclusive'],
     [
       'in behaviour outranks a function',
       'equivalent',
@@ -117,7 +121,7 @@ describe('a change outside the primary metrics', () => {
           decision.label,
           decision.exitCodes.regression,
         ],
-        [order, label, verdict === 'regression' ? 99 : 0],
+        [order, label, { Regression: 99, 'Not measured': 1 }[label] ?? 0],
       )
     })
   }
@@ -190,7 +194,7 @@ describe('the headline', () => {
     const { details } = decisionOf(
       comparison('equivalent', [metric('A', 'equivalent')], {}, { flaws }),
     )
-    assert.deepEqual(details, ['It is idle. Check the list'])
+    assert.deepEqual(details, ['It is idle. Check the list', 'A is at most 10.0 % slower'])
   })
 
   test('gives no bound without a usable interval', () => {
@@ -220,17 +224,10 @@ describe('the headline', () => {
 
 test('a change is a difference, a percentage, or from twofold on a factor', () => {
   const sentence = (more: object) =>
-    verdictSentences(comparison('regression', [metric('A', 'regression', more)]))[0]
+    headline(comparison('regression', [metric('A', 'regression', more)]))
   assert.match(sentence({ scale: 'difference', change: 2 }), /^A is 2(?!.*times)/)
   assert.match(sentence({ change: 0.9 }), /^A is 90\.0 %/)
   assert.match(sentence({ change: 9 }), /^A is 10\.0 times/)
-})
-
-test('an unmeasured metric is inconclusive with its reason alone', () => {
-  const unmeasured = open('A', null, { change: null, interval: null })
-  assert.deepEqual(verdictSentences(comparison('inconclusive', [unmeasured])), [
-    'A is inconclusive: why A.',
-  ])
 })
 
 test('more blocks are advised only if the sides may be different programs', () => {
@@ -243,7 +240,22 @@ test('more blocks are advised only if the sides may be different programs', () =
     [{ isSelf: true }, false],
   ] as const) {
     const judged = comparison('inconclusive', [open('xRtt', 74)], {}, more)
-    for (const text of [headline(judged), ...verdictSentences(judged)])
-      assert.equal(/\b74\b/.test(text), isAdvised, text)
+    const { sentence, details } = decisionOf(judged)
+    assert.equal(/\b74\b/.test([sentence, ...details].join()), isAdvised, sentence)
   }
+})
+
+test('an answer says what its timing has left open, and only then', () => {
+  const options = { sequential: { looks: [8, 16] }, bounded: ['rtt.p99'] }
+  const detailsOf = (verdict: string, ...metrics: object[]) =>
+    decisionOf(comparison(verdict, metrics, options)).details ?? []
+  const gain = metric('rtt.p50', 'improvement', { change: -0.5, interval: [-0.6, -0.4] })
+  assert.match(detailsOf('improvement', gain).join(), /^RTT p99 was not judged/)
+  assert.deepEqual(detailsOf('improvement', gain, metric('rtt.p99', 'equivalent')), [])
+  const within = (low: number) => metric('rtt.p50', 'equivalent', { interval: [low, 0.02] })
+  assert.match(
+    detailsOf('equivalent', within(-0.12)).join(),
+    /^A gain of up to 12.* is still possible/,
+  )
+  assert.deepEqual(detailsOf('equivalent', within(-0.04)), [])
 })

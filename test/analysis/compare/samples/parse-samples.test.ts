@@ -1,12 +1,9 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { parseSamples as parseFile } from '../../../../analysis/compare/samples/parse-samples.ts'
-import { asParsedSamples } from '../../../../analysis/compare/samples/sample-text.ts'
-import type { SeriesChoice } from '../../../../analysis/compare/samples/series.ts'
+import { chosenSeries } from '../../../support/chosen-series.ts'
 
-const parseSamples = (text: string, choice: SeriesChoice) =>
-  asParsedSamples(parseFile(text, choice))
-const read = (text: string, label?: string) => parseSamples(text, { label })
+const read = (text: string, label?: string) => chosenSeries(text, { label })
 const rounded = (lists: readonly (readonly number[])[]) =>
   lists.flat().map((value) => Number(value.toPrecision(9)))
 
@@ -94,11 +91,11 @@ test('a column is chosen by its name, its position, the label or the unit, and n
     [{ label: 'other' }, []],
     [{ name: 'other', label: 'old' }, []],
   ] as const)
-    assert.deepEqual(parseSamples(text, choice).lists, [values])
+    assert.deepEqual(chosenSeries(text, choice).lists, [values])
 })
 
 test('Unix times are a column, and a column that a list does not have is refused', () => {
-  const listsOf = (text: string, name: string) => parseSamples(text, { name }).lists
+  const listsOf = (text: string, name: string) => chosenSeries(text, { name }).lists
   assert.deepEqual(listsOf('1761666667355,1\n1761666668357,2', '2'), [[1, 2]])
   assert.deepEqual([listsOf('10.1\n20.2', '2'), listsOf('ms\n4', 'ms')], [[[]], [[4]]])
 })
@@ -142,7 +139,7 @@ describe("Go's benchmark output", () => {
     assert.deepEqual(read(merge + mergeAll).lists, [[]])
     assert.deepEqual(read(merge + mergeAll, 'all').lists, [[]])
     assert.deepEqual(read(`pkg: a\n${merge}pkg: b\n${merge}`).lists, [[]])
-    assert.deepEqual(parseSamples(merge + mergeAll, { name: 'Merge' }).lists, [[2e-6]])
+    assert.deepEqual(chosenSeries(merge + mergeAll, { name: 'Merge' }).lists, [[2e-6]])
   })
 
   test('keeps the size of a key in a name, but no key', () => {

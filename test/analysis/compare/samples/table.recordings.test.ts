@@ -285,3 +285,17 @@ test('latencies by which the rows are sorted are not taken for a clock', () => {
     [120, 120, 60],
   )
 })
+
+test('start times are not measured, even if they begin again or come last', () => {
+  const rows = Array.from({ length: 120 }, (_, at) => [(at % 30) / 7, 2 + ((at * 7) % 23) / 100])
+  for (const lines of [
+    ['offset_s,rtt_ms', ...rows],
+    ['rtt_ms,elapsed_s', ...rows.map((row) => row.toReversed())],
+  ]) {
+    const measured = parseSamples(lines.join('\n'), {}).all()
+    assert.deepEqual(
+      measured.map(({ name }) => name),
+      ['rtt_ms'],
+    )
+  }
+})

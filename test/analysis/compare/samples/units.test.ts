@@ -147,3 +147,14 @@ test('a formula has no better direction', () => {
     [undefined, undefined, 'lower'],
   )
 })
+
+test('a heading in capitals has its unit', () => {
+  assert.equal(meaningOf('RTT_S').unit?.name, 's')
+  assert.equal(meaningOf('RTT (S)').unit?.name, 's')
+})
+
+test('one word of a cost gives no direction to a count of something else', () => {
+  for (const name of ['max_cluster_size', 'acks_before_timeout', 'probes_per_cpu_second'])
+    assert.deepEqual(meaningOf(name), { unit: undefined, better: undefined }, name)
+  assert.equal(meaningOf('binary_size').better, 'lower')
+})

@@ -89,7 +89,7 @@ test('exits belong to the section of errors, and count against the candidate onl
   )
 })
 
-test('the stage that blames the candidate decides, and failed runs of any other are a flaw', () => {
+test('the stage that blames the candidate decides, and its failed runs in any other are a flaw', () => {
   const evidenceWith = (steady, crash) => {
     const { failures, findings } = evidenceOf({
       steady: stageOf({ failed: steady }),
@@ -106,7 +106,7 @@ test('the stage that blames the candidate decides, and failed runs of any other 
       evidenceWith([0, 0], [0, 9]),
       evidenceWith([0, 1], [0, 9]),
     ],
-    [[1], [0, 'failed-runs'], [0, 'failed-runs'], [9], [9, 'failed-runs']],
+    [[1], [0, 'failed-runs'], [0], [9], [9, 'failed-runs']],
   )
 })
 

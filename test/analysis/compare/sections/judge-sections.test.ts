@@ -66,6 +66,7 @@ for (const [name, candidate, found, mark, base] of [
   test(`the sections for ${name} are [${found}]`, () => {
     const result = judged(candidate as never, base as never)
     assert.deepEqual([result.found, result.mark], [found, mark])
-    assert.equal(result.exitCodes.regression, mark === 'bad' ? 99 : 0)
+    const ofAttention = name === 'a few false deaths' ? 0 : 1
+    assert.equal(result.exitCodes.regression, { good: 0, attention: ofAttention, bad: 99 }[mark])
   })
 }

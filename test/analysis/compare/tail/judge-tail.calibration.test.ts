@@ -29,9 +29,9 @@ const isOpen = (tail, pairs) =>
   tail.verdict !== 'regression' && (tail.looksWorse || mayHideRise(pairs))
 
 for (const [name, pin] of [
-  ['idle', 'a1fb21e0'],
-  ['busy', 'b329df98'],
-  ['bursty', '6f49da4c'],
+  ['idle', '1fb2c075'],
+  ['busy', '87514576'],
+  ['bursty', '85e97a71'],
 ]) {
   test(`${name}: at most 1.5 % of no-ops claim a change, and 8 % look worse at first`, () =>
     calibrate({
@@ -49,9 +49,9 @@ for (const [name, pin] of [
 }
 
 for (const [name, machine, foundMin, pin] of [
-  ['idle', MACHINES.idle, 0.98, '8f9efbac'],
-  ['busy', MACHINES.busy, 0.95, 'cc87fe2f'],
-  ['collecting garbage', { noise: 0.06, spread: 1.2 }, 0.8, '2f958bac'],
+  ['idle', MACHINES.idle, 0.98, '2a73beef'],
+  ['busy', MACHINES.busy, 0.95, 'a25f45ce'],
+  ['collecting garbage', { noise: 0.06, spread: 1.2 }, 0.8, '266533ae'],
 ]) {
   test(`${name}: 1 ms in 2 % of the probes is found, if only a hint prolongs the measurement`, () =>
     calibrate({

@@ -4,8 +4,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { judgeCostStep } from '../../../../analysis/bisect/cost-step.ts'
 import { planLooks } from '../../../../analysis/bisect/decide.ts'
-import { settle } from '../../../../analysis/compare/judgement/comparison.ts'
-import { ruleOnStored } from '../../../../analysis/compare/judgement/former-comparison.ts'
+import { decideComparison } from '../../../../analysis/compare/judgement/decide-comparison.ts'
 import { comparisonCsv } from '../../../../analysis/compare/report/comparison-csv.ts'
 import { storedComparisonDocument } from '../../../../analysis/compare/report/comparison-document.ts'
 import { comparisonJunit } from '../../../../analysis/compare/report/comparison-junit.ts'
@@ -111,8 +110,8 @@ test('the failures, flaws and gaps of the section deny --all its tick', () => {
   for (const [stage, ...expected] of [
     [doubled, 'regression', 99, 'bad'],
     [measuredCost(), 'equivalent', 0, 'good'],
-    ['--cost needs Linux, and this is macOS', 'unmeasured', 0, 'attention'],
-    ['the comparison was interrupted', 'unmeasured', 0, 'attention'],
+    ['--cost needs Linux, and this is macOS', 'unmeasured', 1, 'attention'],
+    ['the comparison was interrupted', 'unmeasured', 1, 'attention'],
     [withoutValgrind, 'unmeasured', 0, 'good'],
     [
       { ...withoutValgrind, runs: [spoiled, ...withoutValgrind.runs] },
@@ -121,7 +120,7 @@ test('the failures, flaws and gaps of the section deny --all its tick', () => {
       'attention',
     ],
     [failing('base'), 'inconclusive', 0, 'attention'],
-    [failing('candidate'), 'inconclusive', 0, 'attention'],
+    [failing('candidate'), 'inconclusive', 1, 'attention'],
     [
       measuredCost({ noise, factors: { 'join.instructions': 0.5 } }, { noise }),
       'inconclusive',
@@ -131,10 +130,10 @@ test('the failures, flaws and gaps of the section deny --all its tick', () => {
     [
       measuredCost({}, {}, { required: ['cost.sync.instructions'] }),
       'inconclusive',
-      0,
+      1,
       'attention',
     ],
-    [measuredCost(lazy, lazy), 'inconclusive', 0, 'attention'],
+    [measuredCost(lazy, lazy), 'inconclusive', 1, 'attention'],
     [
       measuredCost(lazy, { count: 6, isCounted: false }, { uncountedBecause: 'x' }),
       'regression',
@@ -143,12 +142,11 @@ test('the failures, flaws and gaps of the section deny --all its tick', () => {
     ],
   ]) {
     const flagged = typeof stage === 'string' ? stage : { ...stage, flags: [] }
-    const required = [
-      { name: 'the others', isPresent: true },
-      ...costSectionStage(flagged, 0.05).required,
-    ]
-    const judged = settle(withCostSection(five, flagged, 0.05), { required })
-    const { exitCodes, mark } = ruleOnStored(judged)
+    const { comparison: judged, ruling } = decideComparison(withCostSection(five, flagged, 0.05), [
+      { required: [{ name: 'the others', isPresent: true }] },
+      costSectionStage(flagged, 0.05),
+    ])
+    const { exitCodes, mark } = ruling
     const [{ verdict, summary }] = judged.sections
     assert.deepEqual([verdict, exitCodes.regression, mark], expected, summary)
   }

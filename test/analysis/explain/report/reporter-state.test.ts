@@ -3,9 +3,9 @@ import { test } from 'node:test'
 import { reporterState } from '../../../../analysis/explain/report/reporter-state.ts'
 import {
   type AccuserState,
-  formatJsonLines,
   parseAccuserStates,
-} from '../../../../analysis/index.ts'
+} from '../../../../analysis/records/accuser-state.ts'
+import { formatJsonLines } from '../../../../analysis/records/json-lines.ts'
 
 const accusation = { by: 'a', startedAtS: 7 }
 const bad: AccuserState = {

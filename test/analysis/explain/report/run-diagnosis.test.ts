@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { renderMarkdown, runDocument } from '../../../../analysis/index.ts'
+import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
+import { runDocument } from '../../../support/whole-run-document.ts'
 
 test('the report of a run has a diagnosis only if something happened', () => {
   const { record, probes, changes } = sampleRun({ agents: 6, durationS: 60, falseSuspicions: 5 })

@@ -3,13 +3,13 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { stepsPart } from '../../../../analysis/explain/report/suspicion-steps.ts'
 import { diagnoseStory } from '../../../../analysis/explain/stored-runs/diagnose-story.ts'
+import type { Story } from '../../../../analysis/explain/stored-runs/story.ts'
+import { formatJsonLines } from '../../../../analysis/records/json-lines.ts'
 import {
-  formatJsonLines,
   parseUnanswered,
-  type Story,
   type UnansweredPing,
-  type ViewChange,
-} from '../../../../analysis/index.ts'
+} from '../../../../analysis/records/unanswered-ping.ts'
+import type { ViewChange } from '../../../../analysis/records/view-change.ts'
 
 const there = (sentAtS: number) => ({ sentAtS, arrivedAtS: sentAtS + 0.001 })
 const lost = (sentAtS: number) => ({ sentAtS, arrivedAtS: null })

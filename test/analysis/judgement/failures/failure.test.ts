@@ -2,9 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { storedStatusOf } from '../../../../analysis/check/result.ts'
 import { answersTo, likenessOf } from '../../../../analysis/judgement/failures/failure.ts'
-import { threadFailure } from '../../../../analysis/judgement/failures/reported-failures.ts'
 import { isRewording } from '../../../../analysis/judgement/failures/rewording.ts'
-import { THREAD_CRASH } from '../../../support/flawed-runs.ts'
 
 const crash = (cause, hasStack = true) => ({
   kind: 'exit',
@@ -42,15 +40,6 @@ test('a logged error is the same whether or not its varying name was folded', ()
 test('a failure that is only probably known is stored as flaky, which denies the ✓', () => {
   const known = { status: 'known', isSuspicious: false }
   assert.deepEqual([storedStatusOf(known), storedStatusOf(known, true)], ['known', 'flaky'])
-})
-
-test("a thread's crash answers to the logged error that 0.6.0 took it for", () => {
-  const failure = threadFailure({ ...THREAD_CRASH, formerSignatures: ['thread # panicked at #:'] })
-  const stored = [failure.signature, 'error: thread # panicked at #:', 'error: other']
-  assert.deepEqual(
-    stored.map((one) => answersTo(failure, one)),
-    [true, true, false],
-  )
 })
 
 test('a shared word does not make another error a rewording', () => {

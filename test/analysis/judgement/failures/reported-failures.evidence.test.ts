@@ -29,7 +29,6 @@ test('an exit has the time at which one of its members died', () => {
   assert.deepEqual(exitFailure(EXIT, faults), {
     kind: 'exit',
     signature: 'exited: code 1',
-    formerSignatures: ['error: code 1'],
     member: 'a',
     hasStack: false,
     observed: 'a member exited: code 1',
@@ -44,20 +43,15 @@ test('a crash is observed by its cause, and a lack of memory by its figures', ()
   const observedOf = (more) => exitFailure({ ...EXIT, ...more }).observed
   assert.equal(observedOf({ report }), 'a.b failed')
   assert.match(observedOf({ memory: { ...MEMORY_STOP, isCulprit: true } }), /to 512 MiB/)
-  assert.deepEqual(exitFailure({ ...EXIT, formerSignatures: ['old'] }).formerSignatures, [
-    'exited: old',
-    'error: old',
-  ])
 })
 
 test("a thread's crash has its report and its place", () => {
   const { signature, lines } = THREAD_CRASH
-  const failure = threadFailure({ ...THREAD_CRASH, formerSignatures: ['old'] })
+  const failure = threadFailure(THREAD_CRASH)
   const identity = {
     kind: 'thread-crash',
     signature: `exited: ${signature}`,
     hasStack: true,
-    formerSignatures: ['error: old'],
   }
   assert.deepEqual(failure, {
     ...identity,
@@ -85,20 +79,16 @@ test('a violation is observed by its first line, and a race by its signature', (
     atS: 2,
   })
   const frames = [{ function: 'f', file: 'a.go', line: 3 }]
-  assert.deepEqual(
-    violationFailure({ ...reported, kind: 'race', frames, formerSignatures: ['old'] }),
-    {
-      kind: 'race',
-      signature: 'race: lost #',
-      formerSignatures: ['race: old'],
-      member: 'a',
-      hasStack: true,
-      observed: 'lost #',
-      quote: reported.lines,
-      atS: 2,
-      location: 'a.go:3',
-    },
-  )
+  assert.deepEqual(violationFailure({ ...reported, kind: 'race', frames }), {
+    kind: 'race',
+    signature: 'race: lost #',
+    member: 'a',
+    hasStack: true,
+    observed: 'lost #',
+    quote: reported.lines,
+    atS: 2,
+    location: 'a.go:3',
+  })
   const bare = violationFailure({ ...reported, kind: 'violation', lines: [] })
   assert.equal(bare.observed, 'lost #')
   assert.deepEqual(storedFailureOf(bare), {
@@ -109,10 +99,9 @@ test('a violation is observed by its first line, and a race by its signature', (
 })
 
 test('a logged error quotes its example', () => {
-  assert.deepEqual(errorFailure({ ...ERROR, formerSignatures: ['old'] }), {
+  assert.deepEqual(errorFailure(ERROR), {
     kind: 'logged-error',
     signature: 'error: lost #',
-    formerSignatures: ['error: old'],
     member: 'b',
     hasStack: false,
     observed: 'members log “lost #”',

@@ -11,7 +11,7 @@ const DESIGN = { command: 'compare', primary: ['rtt.p50'], isPaired: true }
 const runsWith = (count, kind) =>
   Array.from({ length: 10 }, (_, at) => (at < count ? flawed(kind) : { ...FLAWLESS }))
 
-/** The mark, and the exit code with `--fail-on any-regression`. */
+/** The mark, and the exit code with `--fail-on regression`. */
 function answerTo(kind, [base, candidate]) {
   const findings = findingsOfSides(
     { base: runsWith(base, kind), candidate: runsWith(candidate, kind) },
@@ -20,20 +20,22 @@ function answerTo(kind, [base, candidate]) {
   const { mark, exitCodes } = decideComparison({ verdict: 'equivalent' }, [
     { findings, required: [{ isPresent: true }] },
   ]).ruling
-  return `${mark} ${exitCodes['any-regression']}`
+  return `${mark} ${exitCodes.regression}`
 }
 
 for (const [kind, counts, answer] of [
   ['false-deaths', [0, 1], 'good 0'],
-  ['false-deaths', [0, 2], 'attention 0'],
+  ['false-deaths', [0, 2], 'attention 1'],
   ['false-deaths', [1, 2], 'good 0'],
   ['memory-growth', [0, 2], 'good 0'],
-  ['memory-growth', [0, 3], 'attention 0'],
+  ['memory-growth', [0, 3], 'attention 1'],
   ['memory-growth', [0, 10], 'bad 99'],
-  ['not-probing', [0, 1], 'attention 0'],
+  ['no-packets', [1, 1], 'good 0'],
+  ['no-packets', [10, 10], 'attention 1'],
+  ['not-probing', [0, 1], 'attention 1'],
   ['not-probing', [0, 10], 'bad 99'],
-  ['not-probing', [10, 10], 'attention 0'],
-  ['not-probing', [10, 0], 'attention 0'],
+  ['not-probing', [10, 10], 'attention 1'],
+  ['not-probing', [10, 0], 'good 0'],
 ]) {
   test(`${kind} in ${counts.join(' and ')} of ten runs gives ${answer}`, () => {
     assert.equal(answerTo(kind, counts), answer)

@@ -71,10 +71,17 @@ test('a flaw of our instruments stands if it spoils a primary metric in most run
   assert.deepEqual(found(8, 'updates-unjudged'), [undefined])
 })
 
-test('one run with a passive member is a flaw, and a warning with its released code', () => {
+test('a passive member of the base alone is only a note', () => {
+  assert.deepEqual(
+    flaws(runs(1, 'not-probing'), runs()).map(({ code }) => code),
+    ['only-in-base'],
+  )
+})
+
+test('one run with a passive member is a flaw, and a warning', () => {
   assert.deepEqual(findingsWithAdvice(flaws(runs(), runs(1, 'not-probing'))), [
     {
-      code: 'members-not-probing',
+      code: 'not-probing',
       message: "in 1 of the candidate's 8 runs, members-not-probing",
       advice: 'fix members-not-probing',
     },
@@ -184,7 +191,7 @@ test('a few repeats in the base do not excuse thousands, and only a change to ba
   )
 })
 
-test('a constant prefix denies the ✓, and fails only against a base that prints more', () => {
+test('a constant prefix denies the ✓ unless the base has one too, and fails only against a base that prints more', () => {
   const having = (changes: object) =>
     runs(0, 'exit', { updates: { ...DELIVERED, bytes: 64, damaged: 0, ...changes } })
   const prefix = (prefixChars: number) => having({ unchecked: 90, prefixChars })
@@ -201,7 +208,8 @@ test('a constant prefix denies the ✓, and fails only against a base that print
   }
   for (const [name, base] of Object.entries(bases)) {
     assert.equal(failed(base, prefix(24), LOADED)[1], 0, name)
-    assert.equal(flaws(base, prefix(24)).at(-1)?.code, 'updates-unchecked', name)
+    const expected = base[0].updates.prefixChars ? undefined : 'updates-unchecked'
+    assert.equal(flaws(base, prefix(24)).at(-1)?.code, expected, name)
   }
   assert.deepEqual(failed(prefix(24), having({}), LOADED), [0, 0])
 })

@@ -21,7 +21,6 @@ test("the subject's finding stands if one run has it, and any other if most do",
 test('a finding that a comparison does not judge denies its ✓ once it is new in the candidate', () => {
   for (const kind of [
     'unreadable-events',
-    'many-errors',
     'memory-growth',
     'probes-timed-out',
     'false-suspicions',

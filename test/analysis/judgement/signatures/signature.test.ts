@@ -4,7 +4,6 @@ import {
   crashSignature,
   crashSiteOf,
   exitSignature,
-  formerSignaturesOf,
   lineSignature,
 } from '../../../../analysis/judgement/signatures/signature.ts'
 import { lastLinesIn } from '../../../../analysis/readers/crash-report.ts'
@@ -45,9 +44,8 @@ test("a crash is located in the subject's own code, and keeps the signatures of 
     { function: 'codec.read', file: '/mod/codec.go', line: 3, isDependency: true },
     { function: 'lib.probe', file: '/src/state.go', line: 7 },
   ]
-  const exit = { code: 2, signal: null, lastLines: [], report: { frames }, formerSignatures: ['a'] }
+  const exit = { code: 2, signal: null, lastLines: [], report: { frames } }
   assert.deepEqual(crashSiteOf(exit), { hasStack: true, location: '/src/state.go:7' })
-  assert.deepEqual(formerSignaturesOf(exit), ['a'])
 })
 
 test('the bytes of a damaged packet do not change the signature of a crash', () => {

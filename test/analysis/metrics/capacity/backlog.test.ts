@@ -8,7 +8,6 @@ import { assessRun } from '../../../../analysis/judgement/findings/assess-run.ts
 import {
   defaultPrimary,
   findingsOfSides,
-  outcomesOf,
 } from '../../../../analysis/judgement/findings/assess-sides.ts'
 import { backlogOf } from '../../../../analysis/metrics/capacity/backlog.ts'
 import { memberCost } from '../../../../analysis/metrics/capacity/member-cost.ts'
@@ -20,7 +19,7 @@ import { checkThresholds, parseThreshold } from '../../../../analysis/metrics/th
 import { costNumbers } from '../../../../analysis/peers/cost-numbers.ts'
 import { runDocument } from '../../../../analysis/run/report/run-document.ts'
 import { decideRun } from '../../../../analysis/run/report/run-verdict.ts'
-import { surveyDocument } from '../../../../analysis/sweep/report/sweep-document.ts'
+import { decidedSurvey } from '../../../../analysis/sweep/report/sweep-document.ts'
 import { FLAWLESS } from '../../../support/flawed-runs.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
@@ -226,12 +225,12 @@ test('a backlog that 0.8.0 cut short stays a lower bound', () => {
   )
 })
 
-test('the capacity is a metric at any pace, under both of its names', () => {
-  const ids = ['peers.capacityPerSecond', 'peers.changesPerSecondMax', 'peers.load']
+test('the capacity is a metric at any pace', () => {
+  const ids = ['peers.capacityPerSecond', 'peers.load']
   const { values } = runValues(recordOf(rollout({ busyS: 8 })))
   assert.deepEqual(
     ids.map((id) => rounded(values[id])),
-    [25, 25, 0.8],
+    [25, 0.8],
   )
 })
 
@@ -349,23 +348,6 @@ for (const [base, candidate, verdict] of [
   })
 }
 
-test('a commit whose gossip kept up in 0.8.0 has not failed for lack of a saturated pace', () => {
-  const keptUp = {
-    ...rollout({ busyS: 8 }),
-    capacityPerSecond: undefined,
-    changesPerSecondMax: null,
-  }
-  const { base, candidate } = sides([rollout()], [keptUp])
-  const side = (runs) => ({ attempts: runs, compared: runs })
-  assert.deepEqual(
-    outcomesOf(
-      { base: side(base), candidate: side(candidate) },
-      design('peers.changesPerSecondMax'),
-    ),
-    { base: [null], candidate: [null] },
-  )
-})
-
 test('a latency that would fall among unanswered pings misses its threshold', () => {
   const thresholds = ['p50', 'p99', 'max'].map(
     (name) => parseThreshold(`peers.acks.${name}<1s`).threshold,
@@ -466,7 +448,7 @@ test('a sweep draws neither a trend nor a point from a lower bound', () => {
     }
     return { side: 'serf', settings: { peers: String(count) }, records: [run, run] }
   })
-  const { verdict, blocks } = surveyDocument({ command: 'compare', id: 'sweep', points })
+  const { verdict, blocks } = decidedSurvey({ command: 'compare', id: 'sweep', points }).document
   assert.deepEqual(blocks[0].rows[2].slice(1), ['2.00 ms', '2.00 ms', '≥ 1.00 ms', '× 1.00'])
   assert.match(verdict.text, /does not grow with the cluster \(× 1.00 from 100 to 1,000 peers/)
   assert.match(verdict.text, /^Gossip carries 5 .* 400 % .* --every 250ms/)

@@ -5,7 +5,7 @@ import { memberCost } from '../../../../analysis/metrics/capacity/member-cost.ts
 import { memberCostCharts } from '../../../../analysis/peers/cost-charts.ts'
 import { runDocument } from '../../../../analysis/run/report/run-document.ts'
 import { growthOf } from '../../../../analysis/sweep/growth.ts'
-import { surveyDocument } from '../../../../analysis/sweep/report/sweep-document.ts'
+import { decidedSurvey } from '../../../../analysis/sweep/report/sweep-document.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
 const QUIET = { joins: 0, leaves: 0, crashes: 0, pauses: 0, updates: 0 }
@@ -105,7 +105,7 @@ describe('the report', () => {
       const run = { ...record, peers: peersOf(ROLLOUT, extraCpuS(count), count) }
       return { side: 'serf', settings: { peers: String(count) }, records: [run, run] }
     })
-    return surveyDocument({ command: 'compare', id: 'sweep', points })
+    return decidedSurvey({ command: 'compare', id: 'sweep', points }).document
   }
 
   test('of a run charts the three resources', () => {
@@ -121,7 +121,7 @@ describe('the report', () => {
         const run = { ...record, peers: peersOf(changesOf(count), 50 / count, count) }
         return { side: 'serf', settings: { peers: String(count) }, records: [run, run] }
       })
-      return surveyDocument({ command: 'compare', id: 'sweep', points }).verdict.text
+      return decidedSurvey({ command: 'compare', id: 'sweep', points }).document.verdict.text
     }
     assert.match(
       verdictAt(() => ROLLOUT),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import type { RunRecord } from '../../../../analysis/index.ts'
 import { interruptionsOf } from '../../../../analysis/metrics/detection/interruptions.ts'
+import type { RunRecord } from '../../../../analysis/records/run-record.ts'
 import { interruptionSentences } from '../../../../analysis/run/report/interruption-text.ts'
 import { shownRun } from '../../../support/shown-run.ts'
 

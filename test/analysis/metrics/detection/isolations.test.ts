@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import type { Fault } from '../../../../analysis/index.ts'
 import { isolationsOf } from '../../../../analysis/metrics/detection/isolations.ts'
+import type { Fault } from '../../../../analysis/records/fault.ts'
 
 const MEMBERS = ['a', 'b', 'c', 'd', 'e']
 

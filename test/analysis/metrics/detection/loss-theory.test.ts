@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import type { Fault } from '../../../../analysis/index.ts'
 import { lossTheory } from '../../../../analysis/metrics/detection/loss-theory.ts'
+import type { Fault } from '../../../../analysis/records/fault.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
 const { record } = sampleRun({ agents: 20, durationS: 60 })

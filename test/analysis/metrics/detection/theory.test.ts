@@ -1,25 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import {
-  detectionTheory,
-  paperExpectedPeriods,
-} from '../../../../analysis/metrics/detection/theory.ts'
+import { detectionTheory } from '../../../../analysis/metrics/detection/theory.ts'
 import { randomFrom } from '../../../support/sample-run.ts'
-
-describe('the paper’s expectation', () => {
-  for (const [members, periods] of [
-    [2, 1.0],
-    [3, 1.333],
-    [4, 1.421],
-    [8, 1.515],
-    [16, 1.551],
-    [128, 1.578],
-  ] as const) {
-    test(`for ${members} members is ${periods} periods`, () => {
-      assert.ok(Math.abs(paperExpectedPeriods(members) - periods) < 6e-4)
-    })
-  }
-})
 
 /** Simulates the time from a crash to the first probe. Every prober reshuffles its targets each round. */
 function actOut(members: number, random: () => number): number {
@@ -50,7 +32,6 @@ const model = (members: number) => detectionTheory({ members, probeIntervalS: 1 
 
 describe('the expectation of our protocol', () => {
   test('with a single prober is half a period to the probe and one more to the suspicion', () => {
-    assert.ok(Math.abs(model(2).firstProbeS - 0.5) < 1e-12)
     assert.ok(Math.abs(model(2).firstSuspectS - 1.5) < 1e-12)
   })
 
@@ -61,7 +42,8 @@ describe('the expectation of our protocol', () => {
       const mean = samples.reduce((sum, sample) => sum + sample, 0) / samples.length
       const variance =
         samples.reduce((sum, sample) => sum + (sample - mean) ** 2, 0) / samples.length
-      const { firstProbeS, firstSuspectWithin } = model(members)
+      const { firstSuspectS, firstSuspectWithin } = model(members)
+      const firstProbeS = firstSuspectS - 1
       const standardError = Math.sqrt(variance / samples.length)
       assert.ok(Math.abs(mean - firstProbeS) < 4 * standardError, `${mean} and ${firstProbeS}`)
       for (const t of [0.1, 0.5, 1, 1.5, 3]) {
@@ -72,7 +54,7 @@ describe('the expectation of our protocol', () => {
   }
 
   test('for large clusters nears one period to the probe', () => {
-    assert.ok(Math.abs(model(2000).firstProbeS - 1) < 0.01)
+    assert.ok(Math.abs(model(2000).firstSuspectS - 2) < 0.01)
   })
 
   test('scales with the interval', () => {

@@ -17,26 +17,16 @@ describe('the histogram of RTTs', () => {
   test('survives its encoding, and encodings add up', () => {
     const one = encodeHistogram(histogramOf([Float64Array.of(1e-4, 2e-4)]))
     const other = encodeHistogram(histogramOf([Float64Array.of(3)]))
-    const { histogram, problems } = mergeHistograms([one, other])
-    assert.deepEqual(problems, [])
+    const histogram = mergeHistograms([one, other])
     assert.equal(histogram.totalCount, 3)
     const direct = histogramOf([Float64Array.of(1e-4, 2e-4, 3)])
     assert.equal(histogram.getValueAtPercentile(50), direct.getValueAtPercentile(50))
     assert.ok(Math.abs(histogram.maxValue / 3e9 - 1) < 1e-3)
   })
 
-  test('leaves broken encodings out and says which', () => {
+  test('leaves broken encodings out', () => {
     const good = encodeHistogram(histogramOf([Float64Array.of(1e-4)]))
-    const { histogram, problems } = mergeHistograms([
-      'AAAA',
-      good,
-      'not base64!',
-      good.slice(0, 20),
-    ])
+    const histogram = mergeHistograms(['AAAA', good, 'not base64!', good.slice(0, 20)])
     assert.equal(histogram.totalCount, 1)
-    assert.deepEqual(
-      problems.map(({ index }) => index),
-      [0, 2, 3],
-    )
   })
 })

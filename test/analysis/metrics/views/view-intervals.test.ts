@@ -18,18 +18,12 @@ describe('view intervals', () => {
       [],
     )
     assert.deepEqual(
-      intervals.map(({ member, status, incarnation, fromS, toS }) => [
-        member,
-        status,
-        incarnation,
-        fromS,
-        toS,
-      ]),
+      intervals.map(({ member, status, fromS, toS }) => [member, status, fromS, toS]),
       [
-        ['b', 'alive', 0, 0, 5],
-        ['c', 'alive', 0, 1, 10],
-        ['b', 'suspect', 0, 5, 6],
-        ['b', 'alive', 1, 6, 10],
+        ['b', 'alive', 0, 5],
+        ['c', 'alive', 1, 10],
+        ['b', 'suspect', 5, 6],
+        ['b', 'alive', 6, 10],
       ],
     )
   })

@@ -45,3 +45,12 @@ test('our own stacks are read back unchanged, whatever their files are called', 
   const options = { title: '', kind: 'on-cpu', counts: 'samples', hasThreads: true } as const
   assert.equal(foldedStacks(parseFolded(text, options)), text)
 })
+
+test('the name of a process at the root of each stack is a thread, and no function', () => {
+  const options = { title: '', kind: 'on-cpu', counts: 'samples', hasThreads: false } as const
+  const read = (text) => foldedStacks(parseFolded(text, options))
+  const named = 'gossipd;[libsodium.so.23] 55\ngossipd;__libc_start_main;main;merge 45\n'
+  assert.equal(read(named), named)
+  assert.equal(read('_start;__libc_start_main;main 5'), ';_start;__libc_start_main;main 5\n')
+  assert.equal(read('serve;[libsodium.so.23] 5'), ';serve;[libsodium.so.23] 5\n')
+})

@@ -235,7 +235,7 @@ const STATEMENTS: readonly Statement[] = [
   },
   {
     definition: 'the self weight of frames without a symbol, from 5 % on',
-    form: /is in code without names\.$/,
+    form: /is in code without names(?:, mostly in libc\.so\.6)?\.$/,
     truths: [
       [summaryOf(folded('[unknown]_[k] 10\n[libc.so.6] 60\nf 30', 'on-cpu', 'samples')), /^70 %/],
       [summaryOf(profileFrom({ 't;[unknown]@a': 40, 't;[unknown]@b': 30, 't;f': 30 })), /^70 %/],

@@ -102,3 +102,36 @@ test('an HTTP/1 response is one message until its connection is upgraded', () =>
     ],
   )
 })
+
+test('an error status is read from HTTP/1, from HTTP/2’s headers and from gRPC’s trailers', async () => {
+  const answers = [[200], [500], [503], [503], [200, 0], [200, 13], [200, 13]]
+  const [near, far] = duplexPair()
+  const chunks: Buffer[] = []
+  const server = http2.createServer((request, response) => {
+    const [status, grpc] = answers[Number(request.url.slice(1))]
+    response.statusCode = status
+    if (grpc !== undefined) response.addTrailers({ 'grpc-status': grpc })
+    response.end('body')
+  })
+  server.emit('connection', far)
+  near.on('data', (chunk) => chunks.push(chunk))
+  const client = http2.connect('http://member', { createConnection: () => near })
+  for (const at of answers.keys())
+    await once(client.request({ ':path': `/${at}` }).resume(), 'close')
+  client.destroy()
+  far.destroy()
+  const segment = segmentOf(Buffer.concat(chunks))
+  const parts = framingOf(segment).read(segment, 0)
+  assert.deepEqual(
+    parts.flatMap(({ call, status }) => (status ? `${(call - 1) / 2}: ${status}` : [])),
+    ['1: HTTP 500', '2: HTTP 503', '3: HTTP 503', '5: gRPC status 13', '6: gRPC status 13'],
+  )
+  assert.equal(parts.filter(({ method }) => method === '').length, answers.length)
+  const framing = framingOf(segmentOf(Buffer.from('GET / HTTP/1.1\r\n')))
+  assert.deepEqual(
+    [204, 404].map(
+      (code) => framing.read(segmentOf(Buffer.from(`HTTP/1.1 ${code} `)), 0)[0].status,
+    ),
+    [undefined, 'HTTP 404'],
+  )
+})

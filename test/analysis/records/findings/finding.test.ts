@@ -51,9 +51,9 @@ const EXPECTED = {
       'instrument-failed short-of-cpu peers-behind not-converged misconfigured no-packets',
       'updates-missed updates-unknown updates-repeated updates-unjudged updates-unchecked backlog',
       'gossip-saturated gossip-backlog overwhelmed cost-unfinished late-acks',
-      'memory-growth many-errors recovery-unseen probes-timed-out',
+      'memory-growth recovery-unseen probes-timed-out error-replies requests-untimed',
       'members-unreached states-missing unreadable-events packets-unobserved',
-      'false-suspicions disturbed-suspicions deaths-unjudged acks-discarded log-cut rtt-limit-unproven',
+      'false-suspicions deaths-unjudged acks-discarded',
       'probe-unproven few-requests',
       'members-dropped network-behind pattern-unmatched decoder-unmatched many-cycles-skipped',
       DOUBTS,
@@ -63,7 +63,7 @@ const EXPECTED = {
     ...BETWEEN_COMMITS,
     weigh: ['logged-error false-deaths false-suspicions'],
     deny: [
-      'updates-unjudged updates-unchecked gossip-backlog cost-unfinished late-acks network-behind',
+      'updates-unjudged no-packets gossip-backlog cost-unfinished late-acks network-behind',
       DOUBTS,
       'members-unreached packets-unobserved rtt-unmeasured suspicions-unreported',
       'acks-discarded probe-unproven',
@@ -77,7 +77,7 @@ const EXPECTED = {
     weigh: ['cpu-overload logged-error incomplete'],
   },
   sweep: {
-    deny: [DOUBTS, 'rtt-limit-unproven'],
+    deny: [DOUBTS],
     void: [BREAKDOWNS, 'short-of-cpu not-converged'],
     fail: [BROKEN],
     discard: ['unfinished interrupted'],
@@ -132,11 +132,6 @@ test("only the subject's findings count against it, and only the machine's are n
     [counted, notes].map((kinds) => [...new Set(kinds.map(faultOf))]),
     [['subject'], ['machine']],
   )
-})
-
-test('every kind that excuses another is declared', () => {
-  const excuses = FINDING_KINDS.flatMap((kind) => declarationOf(kind).excusedBy ?? [])
-  assert.deepEqual(excuses.map(kindOf), excuses)
 })
 
 test('the failures that each voiding finding cannot excuse', () => {

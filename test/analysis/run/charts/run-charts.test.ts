@@ -118,6 +118,25 @@ describe('the cumulative distribution', () => {
     assert.equal(curve.at(-1)?.[1], 0.9)
   })
 
+  test('claims that every probe was answered only if that was counted', () => {
+    const builder = new ProbeTableBuilder()
+    builder.append({
+      agent: 'a',
+      target: 'b',
+      intendedAtS: 1,
+      sentAtS: 1,
+      answerS: 0.001,
+      outcome: 'acked',
+    })
+    const input = { probes: builder.build(), durationS: 10, probeTimeoutS: 0.5, faults: [] }
+    const claims = [true, undefined].map((areAllAnswered) =>
+      probeCharts({ ...input, areAllAnswered }).some(({ summary }) =>
+        /No probe timed out|Every probe/.test(summary),
+      ),
+    )
+    assert.deepEqual(claims, [true, false])
+  })
+
   test('is not drawn where nothing was answered', () => {
     const probes = new ProbeTableBuilder().build()
     assert.deepEqual(

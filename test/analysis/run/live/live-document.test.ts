@@ -1,10 +1,10 @@
 /** The content of the live page. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { allCharts } from '../../../../analysis/documents/document.ts'
-import { type Block, liveDocument } from '../../../../analysis/index.ts'
+import { allCharts, type Block } from '../../../../analysis/documents/document.ts'
 import { fault } from '../../../../analysis/records/fault.ts'
 import type { ViewChange } from '../../../../analysis/records/view-change.ts'
+import { liveDocument } from '../../../../analysis/run/live/live-document.ts'
 import type { LiveState } from '../../../../analysis/run/live/live-state.ts'
 import { measurePlanted } from '../../../support/planted-cluster.ts'
 

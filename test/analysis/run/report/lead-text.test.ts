@@ -59,7 +59,7 @@ test("an event loop's wait for its worker counts for the hand-over", () => {
   const sites = [{ state: 'asleep', cause, share: 1 }]
   const typical = typicalOf({ asleep: 300, handOver: 250 }, { costs: [LOGGING] }, { sites })
   const [{ text }] = leadBlocks({ ...typical, handedOnS: 200e-6, isHandedBack: true })
-  assert.match(text, /^One thread .* waits for another .* about 250 µs\. 41 %/)
+  assert.match(text, /^41 %.* One thread .* waits for another .* about 250 µs\.$/)
 })
 
 test("a Rust closure has its function's name", () => {
@@ -123,14 +123,36 @@ test('a typed command without an RTT is led to compare, even if no profiler coul
 
 const wholeOf = (work) => ({ ...typicalOf({}).traced.work, sources: {}, ...work })
 
-test('the whole CPU use gives the lead only if the round trips cannot', () => {
+test('the whole CPU use gives the lead if the round trips have none', () => {
   const whole = wholeOf({ costs: [{ function: { name: 'merge' }, share: 0.3 }] })
   const said = (typical) => leadBlocks(typical, whole)[0].text
-  for (const typical of [undefined, typicalOf({}, { samples: 10 })])
+  for (const typical of [undefined, typicalOf({}, { samples: 10 }), typicalOf({})])
     assert.match(said(typical), /^30 % of a member's CPU use is in merge/)
-  for (const typical of [typicalOf({}), typicalOf({}, { costs: [LOGGING] })])
-    assert.doesNotMatch(said(typical), /merge/)
+  assert.doesNotMatch(said(typicalOf({}, { costs: [LOGGING] })), /merge/)
   assert.match(leadBlocks(undefined, { ...whole, samples: 79 })[0].text, /^[^%]*79 samples[^%]*$/)
+})
+
+test('a function with most of the CPU time is named beside any lead of the round trip', () => {
+  const whole = wholeOf({ costs: [{ function: { name: 'sweep' }, share: 0.93 }] })
+  const little = typicalOf({ waking: 84, running: 16 }, { packetsShare: 0.5 })
+  const busy = typicalOf({}, { costs: [LOGGING, { function: { name: 'ack' }, share: 0.3 }] })
+  for (const typical of [little, busy])
+    assert.match(leadBlocks(typical, whole)[0].text, /93 %.* sweep/)
+})
+
+test('garbage collection, the loop and a hand-over are context, and nothing to edit', () => {
+  const collection = { activity: 'garbage collection', share: 0.5 }
+  assert.match(
+    saidOf({}, { costs: [collection, LOGGING] }),
+    /^41 %.* Garbage collection takes 50 %/,
+  )
+  const contexts = [
+    typicalOf({}, { costs: [collection] }),
+    typicalOf({}, { loopShare: 0.4 }),
+    typicalOf({ asleep: 300, handOver: 250 }),
+  ]
+  for (const typicalRoundTrip of contexts)
+    assert.match(nextStep({ cpu: {}, faults: [], typicalRoundTrip }).text, /^To check an edit/)
 })
 
 test('a profiled program without an RTT is led to compare, and to an edit only of its own code', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { summarizeLatency } from '../../../../analysis/index.ts'
+import { summarizeLatency } from '../../../../analysis/metrics/latency/summarize-latency.ts'
 import {
   answerTimeText,
   disseminationPart,

@@ -167,7 +167,6 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
         'those of members without a fault',
         /suspected 2 times/,
       ],
-      ['= members with an injected fault suspected N time', 'the others', /fault suspected 1 time/],
       ['Paused', 'the members that were paused, and for how long', /^1 member \(for 5\.00 s/],
       ['Declared dead', 'the interruptions after which a peer declared it dead', /^1 of 1 /],
       ['Reconverged after', 'from the end of a fault until all views agreed', /^2\.00 s/],

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { runDocument } from '../../../../analysis/compat/run-document.ts'
 import { allCharts, plainText } from '../../../../analysis/documents/document.ts'
 import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
 import { renderPage } from '../../../../analysis/documents/render/page.ts'
@@ -21,6 +20,7 @@ import { sampleRun } from '../../../support/sample-run.ts'
 import { shownRun } from '../../../support/shown-run.ts'
 import { untold } from '../../../support/untold-record.ts'
 import { says } from '../../../support/view-script.ts'
+import { runDocument } from '../../../support/whole-run-document.ts'
 
 describe('the document of a run', () => {
   const run = sampleRun({ agents: 8, durationS: 60, crashes: 4, falseSuspicions: 1 })

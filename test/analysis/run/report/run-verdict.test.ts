@@ -146,7 +146,7 @@ describe('the verdict', () => {
   })
 })
 
-test('a run mentions many error lines, and thousands deny its ✓', () => {
+test('a run mentions many error lines, which never make a mark', () => {
   const verdictWith = (count: number, level = 'error') => {
     const errors = [{ ...FLAWS['many-errors'].errors[0], count, level }]
     const { tone, text } = runVerdict({ ...FLAWLESS, errors } as never)
@@ -157,7 +157,7 @@ test('a run mentions many error lines, and thousands deny its ✓', () => {
     [
       ['good', false],
       ['good', true],
-      ['attention', true],
+      ['good', true],
       ['good', false],
     ],
   )

@@ -1,7 +1,6 @@
 /** The summary's line about the slowest probes. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { runDocument } from '../../../../analysis/compat/run-document.ts'
 import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
 import { shortForm } from '../../../../analysis/documents/short-form.ts'
 import type { RunRecord, SlowCycle } from '../../../../analysis/records/run-record.ts'
@@ -12,6 +11,7 @@ import {
   causeSummary as summaryAmong,
 } from '../../../../analysis/run/report/slow-cause-text.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
+import { runDocument } from '../../../support/whole-run-document.ts'
 
 const causeSummary = (slowest: readonly SlowCycle[]) => summaryAmong(slowest, { nodes: 4 })
 

@@ -5,7 +5,7 @@ import { checkThresholds, parseThreshold } from '../../../../analysis/metrics/th
 import { updateWarnings, withCosts } from '../../../../analysis/metrics/updates.ts'
 import { parseRunRecord, type RunRecord } from '../../../../analysis/records/run-record.ts'
 import { runDocument } from '../../../../analysis/run/report/run-document.ts'
-import { surveyDocument } from '../../../../analysis/sweep/report/sweep-document.ts'
+import { decidedSurvey } from '../../../../analysis/sweep/report/sweep-document.ts'
 import { measuredPoints } from '../../../../analysis/sweep/survey.ts'
 import { capacities, tallyText } from '../../../../analysis/sweep/update-capacity.ts'
 import { measurePlanted, type Plant } from '../../../support/planted-cluster.ts'
@@ -150,7 +150,7 @@ describe('a sweep over rates', () => {
       exceeded?.rate,
     ])
   const toneOf = (...points: ReturnType<typeof pointOf>[]) =>
-    surveyDocument({ command: 'simulate', id: 'sweep', points }).verdict?.tone
+    decidedSurvey({ command: 'simulate', id: 'sweep', points }).document.verdict?.tone
 
   it('names the highest rate that kept up along with all lower ones', () => {
     assert.deepEqual(ratesOf('saturated', 'delivered', 'queueing', 'oneMiss'), [[10, 12]])
@@ -218,7 +218,7 @@ describe('a sweep over rates', () => {
 
   it('has the metrics of updates in its first columns', () => {
     const points = [pointOf('delivered'), pointOf('saturated')]
-    const [table] = surveyDocument({ command: 'simulate', id: 'sweep', points }).blocks
+    const [table] = decidedSurvey({ command: 'simulate', id: 'sweep', points }).document.blocks
     assert.ok(table?.kind === 'table')
     assert.deepEqual(
       table.columns.slice(1, 3).map(({ name }) => name),

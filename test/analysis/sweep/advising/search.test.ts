@@ -1,7 +1,7 @@
 /** Tests the search with synthetic clusters, whose results for each candidate come from a table. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { advised, nextTrial, triedOf } from '../../../../analysis/index.ts'
+import { advised, nextTrial, triedOf } from '../../../../analysis/sweep/advising/search.ts'
 import { type AdvisedRuns, advisedRuns, WITHIN_S } from '../../../support/advised-runs.ts'
 
 const RUNS = 20

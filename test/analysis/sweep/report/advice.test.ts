@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { renderMarkdown, surveyDocument } from '../../../../analysis/index.ts'
+import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
+import { decidedSurvey } from '../../../../analysis/sweep/report/sweep-document.ts'
 import { type AdvisedRuns, advisedRuns, WITHIN_S } from '../../../support/advised-runs.ts'
 
 const pointOf = (preset: string, runs: AdvisedRuns) => ({
@@ -15,12 +16,12 @@ const pointOf = (preset: string, runs: AdvisedRuns) => ({
 const slow = pointOf('wan', { runs: 4, late: 60, wrong: 0, hours: 24 })
 const textOf = (...points: ReturnType<typeof pointOf>[]) =>
   renderMarkdown(
-    surveyDocument({
+    decidedSurvey({
       command: 'simulate',
       id: 'simulate-1',
       points,
       wish: { withinS: WITHIN_S, deathsPerDay: 1 },
-    }),
+    }).document,
   )
 
 describe('the report of a search for settings', () => {

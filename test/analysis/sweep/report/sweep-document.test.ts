@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { allCharts, renderMarkdown, surveyDocument } from '../../../../analysis/index.ts'
+import { allCharts } from '../../../../analysis/documents/document.ts'
+import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
+import { decidedSurvey } from '../../../../analysis/sweep/report/sweep-document.ts'
 import { renderDocument } from '../../../../harness/cli/terminal/render-document.ts'
 import { type SamplePoint, samplePoint } from '../../../support/sample-survey.ts'
 
 const documentOf = (...points: SamplePoint[]) =>
-  surveyDocument({ command: 'compare', id: 'survey-1', points: points.map(samplePoint) })
+  decidedSurvey({ command: 'compare', id: 'survey-1', points: points.map(samplePoint) }).document
 const quick = [4, 4.1, 4.2]
 
 describe('the report of a sweep', () => {
@@ -40,7 +42,9 @@ describe('the report of a sweep', () => {
     const warnings = [{ code: 'busy-machine', message: 'the load was 9', advice: null }]
     const records = point.records.map((record) => ({ ...record, warnings }))
     const points = [{ ...point, records }]
-    const text = renderMarkdown(surveyDocument({ command: 'compare', id: 'survey-1', points }))
+    const text = renderMarkdown(
+      decidedSurvey({ command: 'compare', id: 'survey-1', points }).document,
+    )
     assert.match(text, /About this machine: the load was 9/)
   })
 
@@ -77,7 +81,7 @@ describe('the report of a sweep', () => {
       const records = point.records.map((one) => ({ ...one, world: 'simulated', traffic }))
       return { ...point, records }
     })
-    const document = surveyDocument({ command: 'simulate', id: 'simulate-1', points })
+    const document = decidedSurvey({ command: 'simulate', id: 'simulate-1', points }).document
     const text = renderDocument(document, { columns: 80, paint: (_, plain) => plain })
     assert.match(text, /loss 10% +0 of 3 +4\.10 s .* 2,000 .*416 B/)
   })
@@ -97,7 +101,7 @@ test('a sweep gets no ✓ while a configuration or a run is missing, or a thresh
     samplePoint({ side: 'mine', knownAfterS: [9, 9.1, 9.3] }),
   ]
   const toneWith = (more) =>
-    surveyDocument({ command: 'compare', id: 'survey-1', points, ...more }).verdict.tone
+    decidedSurvey({ command: 'compare', id: 'survey-1', points, ...more }).document.verdict.tone
   const thresholds = [{ isMet: false }]
   const records = points[1].records.map((record) => ({ ...record, thresholds }))
   assert.deepEqual(

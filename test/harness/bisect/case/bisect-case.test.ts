@@ -1,9 +1,7 @@
 /** `bisect --case` on real commits, with the mock executor. The source of each commit says how its case goes. */
 import assert from 'node:assert/strict'
-import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import type { Bisection } from '../../../../analysis/index.ts'
+import type { Bisection } from '../../../../analysis/records/bisection.ts'
 import { ADAPTER, adaptedProject, adapterText, builtBy } from '../../../support/adapted-project.ts'
 import { CaseScript } from '../../../support/case-script.ts'
 import { mockContext, type Script, SHORT_OF_CPU } from '../../../support/mock-executor.ts'
@@ -90,23 +88,6 @@ describe('bisect --case', () => {
     assert.equal(runs, 16 + 8)
     assert.equal((await project.bisect(['--resume', 'latest'])).runs, 0)
     assert.equal((await project.bisect(['--resume', 'latest', '--repair-time', '9s'])).code, 2)
-  })
-
-  test('judges the stored runs of an earlier release again, which did not tell failures apart', async () => {
-    await using project = await history('passes', 'exits', 'fails')
-    const { result: first } = await project.bisect()
-    const { signatures: _, steps, ...rest } = first
-    const file = join(project.path, 'results', first.id, 'bisection.json')
-    assert.deepEqual(JSON.parse(readFileSync(file, 'utf8')).steps, steps)
-    writeFileSync(
-      file,
-      JSON.stringify({ ...rest, steps: steps.slice(0, 1), outcome: 'interrupted' }),
-    )
-    const { result, runs } = await project.bisect(['--resume', 'latest'])
-    assert.deepEqual(
-      [result.suspects, result.signatures, runs],
-      [first.suspects, first.signatures, 0],
-    )
   })
 
   test('names a range if the commit before the change does not build', async () => {

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { describe, type TestContext, test } from 'node:test'
-import { configFrom } from '../../../../agent/index.ts'
+import { configFrom } from '../../../../agent/protocol/presets.ts'
 import {
   openTarget,
   type Target,

@@ -130,14 +130,14 @@ test('a known failure passes, and runs that cannot be judged do not', async () =
   assert.deepEqual([starved.code, starved.result.cases[0].reason], [1, 'cpu-shortage'])
 })
 
-test('a pass has a caveat if the budget allowed only a few schedules', async () => {
+test('a check is inconclusive if the budget allowed only a few schedules', async () => {
   await using project = await history('fine')
   const { code, result } = await project.run(
     ['check', '.', '--case', 'random', ...LONG_BUDGET],
     endingAfter(3, () => PASSES),
   )
   const { judged, caveat } = result.cases[0].random
-  assert.deepEqual([code, judged, typeof caveat], [0, 3, 'string'])
+  assert.deepEqual([code, judged, typeof caveat], [3, 3, 'string'])
 })
 
 test('the random case runs only when it is named, and bad input is refused', async () => {
@@ -223,7 +223,7 @@ test('a base that forms no cluster denies the tick, and so does a skipped step',
   )
   assert.deepEqual(
     [against.code, against.result.decision.outcome, against.result.cases[0].random.base.usable],
-    [0, 'unproven', 0],
+    [3, 'inconclusive', 0],
   )
   assert.match(against.result.cases[0].random.caveat, /base formed no cluster/)
   project.write('pause.json', JSON.stringify(scheduleOf([stepOf('pause')])))
@@ -232,5 +232,8 @@ test('a base that forms no cluster denies the tick, and so does a skipped step',
     ['check', '.', '--schedule', 'pause.json', '--runs', '2', ...LONG_BUDGET],
     () => ({ ...PASSES, marks: [...PASSES.marks, skipped] }),
   )
-  assert.deepEqual([result.decision.outcome, result.cases[0].random.skippedSteps], ['unproven', 2])
+  assert.deepEqual(
+    [result.decision.outcome, result.cases[0].random.skippedSteps],
+    ['inconclusive', 2],
+  )
 })

@@ -13,14 +13,14 @@ const failing = (name: string, isAtStart = false) => ({
 
 // The codes are those without --fail-on, with `regression`, and with `inconclusive`.
 for (const [name, verdict, blamed, base, candidate, codes] of [
-  ['a candidate that exits', 'regression', 'candidate', NONE, failing('exit'), [0, 99, 3]],
+  ['a candidate that exits', 'regression', 'candidate', NONE, failing('exit'), [0, 99, 99]],
   [
     'a candidate that never starts',
     'regression',
     'candidate',
     NONE,
     failing('exit', true),
-    [1, 99, 1],
+    [1, 99, 99],
   ],
   ['a base that exits', 'inconclusive', 'base', failing('exit'), NONE, [0, 0, 3]],
   ['a base that never starts', 'inconclusive', 'base', failing('exit', true), NONE, [1, 1, 1]],
@@ -30,7 +30,7 @@ for (const [name, verdict, blamed, base, candidate, codes] of [
     'both',
     failing('convergence'),
     failing('exit'),
-    [1, 1, 3],
+    [1, 1, 1],
   ],
   [
     'two sides that do not converge',
@@ -38,7 +38,7 @@ for (const [name, verdict, blamed, base, candidate, codes] of [
     'both',
     failing('convergence'),
     failing('convergence'),
-    [0, 1, 3],
+    [0, 1, 1],
   ],
 ] as const) {
   test(`the exit codes for ${name} are ${codes.join(', ')}`, () => {

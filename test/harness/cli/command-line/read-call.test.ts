@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import {
+  commandNamed,
   OTHER_NAMES,
-  ownWordsFor,
   readCall,
 } from '../../../../harness/cli/command-line/read-call.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
@@ -26,22 +26,19 @@ describe('a typed command line', () => {
     'run -h --nodes 3': 'short-help run --nodes 3',
     'run -h --help': 'help run',
     'help flamegraph diff': 'help flamegraph:diff',
-    'help runs': 'help report --runs-and-captures',
+    'help list': 'help report',
     'run -d 30s': 'command run -d 30s',
     'flamegraph diff a b': 'command flamegraph:diff a b',
     'flamegraph :9000': 'command flamegraph :9000',
     'cluster -- --help': 'command cluster -- --help',
     list: 'command report',
     ls: 'command report',
-    'runs --json': 'command report --runs-and-captures --json',
-    'visualize latest --to x': 'command report --charts latest --to x',
-    'analyze-trace a b': 'command trace-syscalls a b',
+    'ls --json': 'command report --json',
     'diff A B': 'command compare A B',
     'trace :9000': 'command trace-syscalls :9000',
     profile: 'command flamegraph',
     'profile diff a b': 'command flamegraph:diff a b',
     bench: 'command run',
-    floor: 'command bare-rtt',
   }
   for (const [line, meaning] of Object.entries(calls)) {
     test(`"${line}" asks for "${meaning}"`, () => assert.equal(asked(line), meaning))
@@ -75,7 +72,7 @@ describe('a typed command line', () => {
   test('never resolves to a command that does not exist', () => {
     for (const name of OTHER_NAMES) {
       assert.ok(!IDS.includes(name), `${name} is a command itself`)
-      assert.ok(IDS.includes(ownWordsFor(name)[0] ?? ''), name)
+      assert.ok(IDS.includes(commandNamed(name)), name)
     }
   })
 })

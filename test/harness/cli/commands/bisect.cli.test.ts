@@ -1,10 +1,8 @@
 /** `swimbench bisect` with real builds of a tiny project, whose runs come from the mock executor. */
 import assert from 'node:assert/strict'
-import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import type { Bisection } from '../../../../analysis/index.ts'
-import { assertReleasedKeys } from '../../../compatibility/releases.ts'
+import type { Bisection } from '../../../../analysis/records/bisection.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { mockContext, withRtt } from '../../../support/mock-executor.ts'
 import { tinyNpm, useMocks } from '../../../support/mocks.ts'
@@ -46,7 +44,6 @@ describe('swimbench bisect', () => {
     assert.equal(first.code, 130, first.stderr)
     const { id, outcome } = JSON.parse(first.stdout) as Bisection
     assert.equal(outcome, 'interrupted')
-    assertReleasedKeys('bisect', JSON.parse(first.stdout), ['.options.project', '.invalidRuns'])
     assert.match(first.stderr, new RegExp(`--resume ${id}`))
     const { code, stdout, stderr } = await bisect([...args, '--resume', 'latest', '--full'])
     assert.equal(code, 0, stderr)
@@ -57,11 +54,9 @@ describe('swimbench bisect', () => {
     assert.match(stdout, /^Found\. rtt\.p50 rose by \d+ % at \w{8} “change 2: .*”\. From/m)
     assert.match(stdout, / · 1 commit · /)
     assert.match(stdout, /Confidence [>\d]/)
-    const stored = await readFile(join(base.path, 'results', id, 'bisection.json'), 'utf8')
-    assertReleasedKeys('bisect', JSON.parse(stored), ['.options.project'])
   })
 
-  test('of a project with its own commands prints every released key', async () => {
+  test('of a project with its own commands finds the commit', async () => {
     const project = ['--build', 'true', '--start', 'true {address} {seeds}']
     const flags = ['--blocks', '6', '--no-explain', '--no-bare-rtt', '--json', '--out', base.path]
     const { executor } = mockContext(({ program }) =>
@@ -77,7 +72,6 @@ describe('swimbench bisect', () => {
     )
     const bisection = JSON.parse(stdout) as Bisection
     assert.equal(bisection.culprit?.sha, repository.shas[1], stdout + stderr)
-    assertReleasedKeys('bisect', bisection)
   })
 
   test('refuses a range that cannot be bisected, and suggests a remedy', async () => {

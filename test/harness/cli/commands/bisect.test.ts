@@ -20,7 +20,7 @@ describe('the flags of bisect', () => {
   test('take another metric and margin', async () => {
     const { metric, margin } = await requestOf('--metric', 'rtt.p99', '--margin', '12.5%')
     assert.deepEqual([metric.id, margin], ['rtt.p99', 0.125])
-    assert.equal((await requestOf('--metric=floor.p50')).metric.id, 'bareRtt.p50')
+    assert.equal((await requestOf('--metric=bareRtt.p50')).metric.id, 'bareRtt.p50')
   })
 
   test('refuse an unknown metric, and too few blocks for a verdict', async () => {

@@ -8,7 +8,6 @@ import type { CheckResult } from '../../../../analysis/check/result.ts'
 import { CASE_NAMES } from '../../../../analysis/conformance/guarantees.ts'
 import { check } from '../../../../harness/library/api.ts'
 import { listRecorded } from '../../../../harness/report/result-kinds.ts'
-import { assertReleasedKeys } from '../../../compatibility/releases.ts'
 import { cli } from '../../../support/cli.ts'
 import { networkMissing } from '../../../support/network-missing.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
@@ -61,7 +60,6 @@ test('Ctrl-C still gives results, JUnit and a command to repeat each case', {
   )
   const { id, cases }: CheckResult = JSON.parse(stdout)
   assert.equal(code, 130)
-  assertReleasedKeys('check', JSON.parse(stdout))
   assert.deepEqual(
     cases.map(({ result, repeat }) => [result, shellWords(repeat)]),
     [['inconclusive', ['swimbench', 'check', ...subject, ...selection]]],

@@ -20,7 +20,10 @@ async function options(...argv: string[]) {
 
 test('without --bind, clinic starts a cluster of built-in agents', async () => {
   const { tool, request, nodes, durationMs } = await options('doctor')
-  assert.deepEqual([tool, request.address, nodes, durationMs], ['doctor', undefined, 4, 10_000])
+  assert.deepEqual(
+    [tool, request.address, nodes, durationMs],
+    ['doctor', undefined, undefined, 10_000],
+  )
 })
 
 test('the default tool is doctor', async () => {

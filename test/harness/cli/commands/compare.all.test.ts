@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import type { Comparison } from '../../../../analysis/index.ts'
+import type { Comparison } from '../../../../analysis/records/comparison.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
@@ -97,12 +97,12 @@ describe('compare --all', () => {
     assert.deepEqual([again.runs.length, again.result.decision], [0, result.decision])
   })
 
-  test('fails any-regression for a change that only its section allows', async () => {
+  test('fails both gates for a change that only its section allows', async () => {
     const { result } = await swimbench(ALL, 'small', { cpu: 1.1 })
     const { answer, exitCodes } = result.decision
     assert.deepEqual(
       [result.verdict, answer, exitCodes.regression, exitCodes['any-regression']],
-      ['equivalent', 'regression', 0, 99],
+      ['regression', 'regression', 99, 99],
     )
   })
 
@@ -134,7 +134,7 @@ describe('compare --all', () => {
     ])
     assert.deepEqual(
       [code, result.verdict, result.decision?.mark],
-      [0, 'inconclusive', 'attention'],
+      [1, 'inconclusive', 'attention'],
     )
   })
 

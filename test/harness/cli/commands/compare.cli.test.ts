@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { describe, test } from 'node:test'
-import type { Comparison } from '../../../../analysis/index.ts'
+import type { Comparison } from '../../../../analysis/records/comparison.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
 import { tinyNpm, useMocks } from '../../../support/mocks.ts'
@@ -30,7 +30,7 @@ describe('swimbench compare on stored runs', () => {
     assert.match(stdout, /^base: 10 runs of commit \w{8} · candidate: 10 runs of commit \w{8} /m)
     const page = /^ {2}report +(.+report\.html)$/m.exec(stdout)?.[1] ?? ''
     assert.match(await readFile(page, 'utf8'), /<strong>Regression:<\/strong>/)
-    const listed = await cliInProcess(['runs', '--out', folder.path])
+    const listed = await cliInProcess(['report', '--out', folder.path])
     const id = basename(dirname(page))
     assert.ok(listed.stdout.includes(id))
     const stored = JSON.parse(await readFile(join(dirname(page), 'comparison.json'), 'utf8'))

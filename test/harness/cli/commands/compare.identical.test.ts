@@ -72,7 +72,7 @@ test('each commit of our agent runs its own preset, and a changed default denies
   )
   assert.deepEqual(timeoutsMs, new Set([2000, 6000]))
   assert.partialDeepStrictEqual(JSON.parse(stdout), {
-    verdict: 'equivalent',
+    verdict: 'inconclusive',
     decision: { mark: 'attention' },
     warnings: [{ code: 'default-changed' }],
   })

@@ -13,7 +13,7 @@ import { TINY_FLAGS, TinyRepository, tinyRecord } from '../../../support/tiny-re
 useMocks(tinyNpm)
 
 describe('swimbench compare --measure', () => {
-  test('builds a commit and the working tree, keeps its blocks when interrupted, and goes on to a verdict', async () => {
+  test('builds a commit and the working tree, keeps its blocks when interrupted, and goes on to a verdict under the same gate', async () => {
     await using base = await temporaryFolder()
     const repository = await TinyRepository.create(base.path)
     repository.commit({})
@@ -38,7 +38,7 @@ describe('swimbench compare --measure', () => {
         },
       )
     let isTold = false
-    const first = await compare([], {
+    const first = await compare(['--fail-on', 'regression'], {
       onOutput({ stderr }, kill) {
         if (isTold || !/^1\/6 /m.test(stderr)) return
         isTold = true
@@ -49,7 +49,7 @@ describe('swimbench compare --measure', () => {
     const [id = ''] = (await readdir(join(base.path, 'results'))).filter((name) => /^\d/.test(name))
     assert.match(first.stderr, new RegExp(`--resume ${id}`))
 
-    const second = await compare(['--resume', id, '--fail-on', 'regression'])
+    const second = await compare(['--resume', id])
     assert.equal(second.code, 99, second.stderr)
     assert.match(second.stderr, /^(\d–)?6\/6 /m)
     assert.match(second.stdout, /regression/i)

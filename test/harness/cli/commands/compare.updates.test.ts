@@ -2,9 +2,11 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import { seededRandom } from '../../../../agent/index.ts'
+import { seededRandom } from '../../../../agent/runtime/random.ts'
 import { storedComparisonDocument } from '../../../../analysis/compare/report/comparison-document.ts'
-import type { Bisection, Comparison, RunRecord } from '../../../../analysis/index.ts'
+import type { Bisection } from '../../../../analysis/records/bisection.ts'
+import type { Comparison } from '../../../../analysis/records/comparison.ts'
+import type { RunRecord } from '../../../../analysis/records/run-record.ts'
 import type { Updates } from '../../../../analysis/records/updates.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
@@ -118,8 +120,8 @@ describe('with --updates', () => {
       'more allocations',
       {},
       { allocations: 1.03 },
-      'equivalent',
-      0,
+      'regression',
+      99,
       'counter allocations regression',
     ],
     [
@@ -158,7 +160,7 @@ describe('with --updates', () => {
     ['a saturated base', SATURATED, {}, 'improvement', 0, 'failure updates improvement'],
     ['two saturated sides', SATURATED, SATURATED, 'inconclusive', 1],
     ['two sides without a p99', { missed: 0.02 }, { missed: 0.02 }, 'inconclusive', 1],
-    ['too few deliveries for a median', { latency: null }, { latency: null }, 'inconclusive', 0],
+    ['too few deliveries for a median', { latency: null }, { latency: null }, 'inconclusive', 1],
   ] as const) {
     test(`compare gives the verdict ${verdict} for ${name}`, async () => {
       const compared = await swimbench<Comparison>(
@@ -171,18 +173,18 @@ describe('with --updates', () => {
     })
   }
 
-  test('--primary chooses the metrics, but does not hide misses', async () => {
+  test('--primary hides neither misses nor another regression', async () => {
     const args = [...COMPARE, ...LOAD, '--primary', 'updates.cpuPerUpdate']
-    assert.equal((await swimbench(args, [{ missed: 0.02 }, { missed: 0.02, latency: 2 }])).code, 0)
+    assert.equal((await swimbench(args, [{ missed: 0.02 }, { missed: 0.02, latency: 2 }])).code, 99)
     assert.equal((await swimbench(args, [{}, { missed: 0.02 }])).code, 99)
     const silent = { latency: null, missed: 1 }
     assert.equal((await swimbench(args, [silent, silent])).code, 1)
   })
 
-  test('equivalent sides get a ✓ only if no delivery was missed', async () => {
+  test('equivalent sides get a ✓ only if at most 1 % of the deliveries were missed', async () => {
     for (const [missed, tone] of [
-      [0, 'good'],
-      [0.005, 'attention'],
+      [0.005, 'good'],
+      [0.02, 'attention'],
     ] as const) {
       const { result } = await swimbench<Comparison>(
         [...COMPARE, ...LOAD],

@@ -1,8 +1,7 @@
 /** `swimbench overhead` with runs from the mock executor. */
 import assert from 'node:assert/strict'
 import { after, describe, test } from 'node:test'
-import type { Overhead } from '../../../../analysis/index.ts'
-import { assertReleasedKeys } from '../../../compatibility/releases.ts'
+import type { Overhead } from '../../../../analysis/overhead/overhead-document.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { mockContext, withRtt } from '../../../support/mock-executor.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
@@ -46,7 +45,6 @@ describe('swimbench overhead', () => {
     })
     assert.equal(code, 130, stderr)
     const { outcome, rounds, arms } = JSON.parse(stdout) as Overhead
-    assertReleasedKeys('overhead', JSON.parse(stdout))
     assert.deepEqual([outcome, rounds], ['interrupted', 500])
     assert.equal(arms.flatMap(({ runs }) => runs).length, 1)
   })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { Parser } from '@oclif/core'
-import { configFrom } from '../../../../agent/index.ts'
+import { configFrom } from '../../../../agent/protocol/presets.ts'
 import Overhead from '../../../../harness/cli/commands/overhead.ts'
 import { inputOf } from '../../../../harness/cli/flags/option-flags.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'

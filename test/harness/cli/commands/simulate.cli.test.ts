@@ -45,7 +45,7 @@ describe('a sweep', () => {
   test('with --advise recommends settings, even after an interruption', async () => {
     await using base = await temporaryFolder()
     const wanted = ['simulate', '--nodes', '6', '--advise', '6s', '--false-deaths', '240']
-    const limits = ['--for', '3m', '--runs', '8', '--seed', '5', '--out', base.path]
+    const limits = ['--duration', '3m', '--runs', '8', '--seed', '5', '--out', base.path]
     let isSent = false
     const first = await cliInProcess([...wanted, ...limits], {
       onOutput({ stderr }, kill) {

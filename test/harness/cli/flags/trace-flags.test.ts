@@ -23,7 +23,7 @@ describe('the flags of trace-syscalls', () => {
     assert.deepEqual(await options(), {
       request: { address: ':9000' },
       join: [],
-      nodes: 4,
+      nodes: undefined,
       probeIntervalMs: undefined,
       keyFile: undefined,
       tool: 'auto',

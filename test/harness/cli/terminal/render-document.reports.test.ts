@@ -2,22 +2,18 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { stripVTControlCharacters } from 'node:util'
-import {
-  bareRttDocument,
-  bisectionDocument,
-  captureDocument,
-  comparisonDocument,
-  type Document,
-  historyDocument,
-  overheadDocument,
-  runDocument,
-  shortForm,
-  syscallDiffDocument,
-  syscallDocument,
-  visualizationDocument,
-  withFiles,
-} from '../../../../analysis/index.ts'
+import { bisectionDocument } from '../../../../analysis/bisect/bisection-document.ts'
+import { comparisonDocument } from '../../../../analysis/compare/report/comparison-document.ts'
+import { type Document, withFiles } from '../../../../analysis/documents/document.ts'
+import { shortForm } from '../../../../analysis/documents/short-form.ts'
+import { historyDocument } from '../../../../analysis/history/history-document.ts'
+import { overheadDocument } from '../../../../analysis/overhead/overhead-document.ts'
+import { captureDocument } from '../../../../analysis/report/capture-document.ts'
+import { visualizationDocument } from '../../../../analysis/report/visualization.ts'
+import { bareRttDocument } from '../../../../analysis/run/report/bare-rtt-document.ts'
 import { diffSummaries } from '../../../../analysis/syscalls/metrics/diff.ts'
+import { syscallDiffDocument } from '../../../../analysis/syscalls/report/syscall-diff.ts'
+import { syscallDocument } from '../../../../analysis/syscalls/report/syscall-document.ts'
 import { type Paint, plain } from '../../../../harness/cli/terminal/paint.ts'
 import { renderDocument } from '../../../../harness/cli/terminal/render-document.ts'
 import { widthOf } from '../../../../harness/cli/terminal/text.ts'
@@ -31,6 +27,7 @@ import { sampleRun } from '../../../support/sample-run.ts'
 import { shownOverhead } from '../../../support/shown-overhead.ts'
 import { shownRun } from '../../../support/shown-run.ts'
 import { untold } from '../../../support/untold-record.ts'
+import { runDocument } from '../../../support/whole-run-document.ts'
 
 const RED: Paint = (_format, text) => `\u001b[31m${text}\u001b[39m`
 

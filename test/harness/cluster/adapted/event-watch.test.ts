@@ -44,3 +44,22 @@ test('a late event repeats the attempt, and another error does not', async () =>
   const fail = async () => assert.fail(`attempt ${++attempts}`)
   await assert.rejects(withRecipe(request, fail), /attempt 1/)
 })
+
+const LOGGED_READY = '{"level": "info", "event": "ready", "port": 9000}'
+const PEER = '{"event": "member", "peer": "10.77.0.2:9000", "state": "alive"}'
+
+for (const [lines, hasEvents] of [
+  [[LOGGED_READY], false],
+  [[LOGGED_READY, '{"event": "members", "count": 4}', '{"event": "member", "name": "a"}'], false],
+  [['{"msg": "got", "body": {"event": "ready"}}', `received ${READY}`, PEER], false],
+  [[LOGGED_READY, PEER], true],
+  [['{"event": "ready", "port": 9000, "implementation": {"name": "mine"}}'], true],
+]) {
+  test(`${lines.join(' ')} ${hasEvents ? 'follows' : 'does not follow'} the contract`, async () => {
+    const observed = new ObservedCommand()
+    const watch = new EventWatch(observed)
+    for (const line of lines) watch.take(line)
+    assert.equal(await watch.staysSilent(0, listens), !hasEvents)
+    assert.deepEqual([observed.hasEvents, observed.misjudged.aborted], [hasEvents, false])
+  })
+}

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { AgentEvent } from '../../../../agent/index.ts'
+import type { AgentEvent } from '../../../../agent/contract.ts'
 import { translateTimes } from '../../../../harness/cluster/hosts/translate-times.ts'
 
 const later = (timeNs: number) => timeNs + 1000

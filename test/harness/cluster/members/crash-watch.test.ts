@@ -4,7 +4,6 @@ import {
   crashSignature,
   crashSiteOf,
   exitSignature,
-  formerSignaturesOf,
 } from '../../../../analysis/judgement/signatures/signature.ts'
 import { isCrash } from '../../../../analysis/readers/crash-report.ts'
 import { CrashLog } from '../../../../harness/cluster/members/crash-log.ts'
@@ -243,41 +242,6 @@ describe('a real report', () => {
     for (const name of ['go', 'debug', 'java', 'node'].map((runtime) => `${runtime} multiline`))
       assert.ok(watched(caseNamed(name)).exit.lastLines.includes('and dead'), name)
   })
-
-  test('still has the signature that version 0.6.0 or 0.7.0 stored for it', () => {
-    for (const [name, stored] of [
-      [
-        'go generic',
-        'panic: runtime error: index out of range [#] with length # in main.decodePing.(*List).at',
-      ],
-      ['unset index a', 'index out of bounds: the len is # but the index is # in rs.rs'],
-      ['symbols index a', 'index out of bounds: the len is # but the index is # in rs.rs'],
-      [
-        'asan memcpy a',
-        '==#==ERROR: AddressSanitizer: heap-buffer-overflow on address # at pc # bp # sp #',
-      ],
-      ['terminate throw a', 'terminate called after throwing an instance of #'],
-      [
-        'java future a',
-        'Exception in thread # java.util.concurrent.ExecutionException: java.lang.IllegalStateException in J.main',
-      ],
-      [
-        '3.13 json a',
-        'raise JSONDecodeError("Expecting value", s, err.value) from None in raw_decode',
-      ],
-      [
-        'node buffer a',
-        'RangeError [ERR_BUFFER_OUT_OF_BOUNDS]: Attempt to access memory outside buffer bounds in boundsError',
-      ],
-      ['node equal', 'code 1'],
-      ['1.27 labels a', NIL],
-      ['3.15 native', 'SIGSEGV'],
-      ['java memory-main', NO_MEMORY],
-    ]) {
-      const { exit } = watched(caseNamed(name))
-      assert.ok([exitSignature(exit), ...formerSignaturesOf(exit)].includes(stored), name)
-    }
-  })
 })
 
 test("a released library's frames are the subject's own, and those of its dependencies are not", () => {
@@ -362,7 +326,6 @@ test('the reports of all members are grouped, and keep the earliest time', () =>
     [crash.members, crash.atS, crash.count, crash.isOnStop, others],
     [['b'], 2, 200, undefined, []],
   )
-  assert.deepEqual(crash.formerSignatures, ["thread 'receiver one' (#) panicked at #:"])
 })
 
 test('a secret in a report reaches neither its fields nor its quote', () => {
@@ -418,29 +381,11 @@ test('the end of an asyncio task is the same crash in a JSON log, and a logged t
   assert.deepEqual(inJson({ message: 'cannot decode', exc_info: traceback }), [])
 })
 
-test('a crash that version 0.7.0 took for logged errors answers to their signatures', () => {
-  const { output } = caseNamed('3.15 stream')
-  const formerOf = (prefix) => {
-    const log = new CrashLog(new ErrorLog())
-    for (const crash of watched({ output: prefix + output, status: RUNNING }).watch.survived)
-      log.take(['m'], crash)
-    return log.recorded((atNs) => atNs).crashes[0].formerSignatures
-  }
-  for (const prefix of ['', 'ERROR:asyncio:', '2026-01-02 03:04:05,678 - asyncio - ERROR - ']) {
-    const errors = new ErrorLog()
-    for (const line of (prefix + output).split('\n')) errors.take(['m'], line, 'stderr')
-    const logged = errors.recorded().filter(({ level }) => level !== 'unknown')
-    assert.notEqual(logged.length, 0)
-    for (const { signature } of logged) assert.ok(formerOf(prefix).includes(signature), signature)
-  }
-})
-
-test("a Go panic keeps its function and its former signature, however long its goroutine's labels are", () => {
+test("a Go panic keeps its function, however long its goroutine's labels are", () => {
   const one = caseNamed('1.27 labels a')
   const output = one.output.replace('gossip', 'x'.repeat(5000))
   const words = watched({ ...one, output }).watch.lastWords(one.status, output.slice(-1000))
   assert.equal(crashSignature(words.report), `${NIL} in main.decodePing`)
-  assert.ok(words.formerSignatures.includes(NIL))
 })
 
 test('a segmentation fault with a C stack is one failure', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
-import type { AgentEvent } from '../../../../agent/index.ts'
+import type { AgentEvent } from '../../../../agent/contract.ts'
 import { zeroCounters } from '../../../../agent/protocol/counters.ts'
 import { Announcements } from '../../../../harness/cluster/members/announcements.ts'
 import { parseAgentLine } from '../../../../harness/cluster/members/parse-agent-line.ts'

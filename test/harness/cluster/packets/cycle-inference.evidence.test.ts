@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { median } from 'simple-statistics'
 import { doubtFinding } from '../../../../analysis/metrics/latency/doubt-finding.ts'
-import type { TimedChoice } from '../../../../analysis/records/round-trip.ts'
+import type { TimedKind } from '../../../../analysis/records/round-trip.ts'
 import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
 import { CycleInference } from '../../../../harness/cluster/packets/cycle-inference.ts'
 import { ipPacket } from '../../../support/ip-packet.ts'
@@ -11,7 +11,7 @@ import { ipPacket } from '../../../support/ip-packet.ts'
 /** The prober sends it, or its target sends it `back` or to a `third` member. */
 type Step = readonly [afterMs: number, way: 'out' | 'back' | 'third', content: string]
 type Script = (tick: number, member: number) => readonly Step[]
-type Setting = { ticks?: number; periodMs?: number; protocol?: 'udp' | 'tcp'; choice?: TimedChoice }
+type Setting = { ticks?: number; periodMs?: number; protocol?: 'udp' | 'tcp'; choice?: TimedKind }
 
 const MEMBERS = 4
 const PUSH = 24
@@ -57,11 +57,13 @@ function observe(
   const rttsMs = cycles.flatMap(({ transit, answer }) =>
     answer ? (answer.atNs - transit.sentNs) / 1e6 : [],
   )
-  const { doubt, responseTimes } = inference
+  const { doubt, responseTimes, outcomes } = inference
   return {
     timed: [rttsMs.length, rttsMs.length && median(rttsMs)],
     doubt,
+    outcomes,
     kinds: responseTimes.requestKinds,
+    unpairedShare: responseTimes.unpairedShare,
   }
 }
 
@@ -168,19 +170,59 @@ test('the chosen kind is timed, however rare it is beside another', () => {
   )
 })
 
-test('a program without an RTT gets one only from requests that are named pings', () => {
-  const choice = { withheld: 'members only gossip' }
-  const named: Script = (tick) => [
-    [0, 'out', `ping ${tick}`],
-    [1, 'back', `ack ${tick}`],
+test('no other kind is timed in place of a chosen one that gets no replies', () => {
+  const broken: Script = (tick) => [
+    [0, 'out', typed(1, tick, 32)],
+    [100, 'out', typed(3, tick, 300)],
+    [104, 'back', typed(4, tick, 300)],
   ]
+  const choice = { transport: 'udp' as const, requestBytes: 32, replyBytes: 32 }
+  const { timed, outcomes } = observe(broken, { choice })
+  assert.deepEqual([timed, outcomes.replies], [[0, 0], []])
+})
+
+test('one kind of request stays one, although one member names itself at length and gets slower replies', () => {
+  const named: Script = (_, member) => [
+    [0, 'out', noise(member === 0 ? 70 : 60)],
+    [member === 0 ? 3 : 1, 'back', noise(member === 0 ? 40 : 30)],
+  ]
+  const { timed, kinds } = observe(named)
+  assert.deepEqual([timed[0], kinds.length], [120, 1])
+})
+
+test('a third step is no unanswered message', () => {
+  const inThreeSteps: Script = (tick) => [
+    [0, 'out', `syn ${tick}`],
+    [5, 'back', `synack ${tick}`],
+    [6, 'out', `ack ${tick}`],
+  ]
+  const { timed, doubt, unpairedShare } = observe(inThreeSteps, { protocol: 'tcp' })
+  assert.deepEqual([timed, doubt, unpairedShare], [[120, 5], undefined, 0])
+})
+
+test('errors are counted beside the acks, and ignored pings as unanswered', () => {
+  const failing: Script = (tick, member) => {
+    const turn = (tick + 3 * member) % 10
+    const reply: Step = turn < 3 ? [1, 'back', `error ${tick}`] : [9, 'back', `ack ${tick}`]
+    return [[0, 'out', `ping ${tick}`], ...(turn === 0 ? [] : [reply])]
+  }
+  const { replies, unanswered, unread } = observe(failing).outcomes
   assert.deepEqual(
-    [observe(PROBE, { choice }).timed, observe(named, { choice }).timed],
+    [replies.map(({ name, status, count }) => [name, status, count]), unanswered, unread],
     [
-      [0, 0],
-      [120, 1],
+      [
+        ['ack', undefined, 84],
+        ['error', 'error', 24],
+      ],
+      12,
+      0,
     ],
   )
+})
+
+test('pings that nobody answers are requests, whereas heartbeats are not', () => {
+  const outcomesOf = (type: string) => observe((tick) => [[0, 'out', `${type} ${tick}`]]).outcomes
+  assert.deepEqual([outcomesOf('ping').unanswered, outcomesOf('heartbeat')], [119, undefined])
 })
 
 const QUIC_INITIAL = `\xc0\0\0\0\x01${noise(1195)}`
@@ -190,10 +232,6 @@ const DOUBTFUL: Readonly<Record<string, readonly [Script, Setting?]>> = {
       ...(tick < 3 ? [[-50, 'out', QUIC_INITIAL] as const] : []),
       ...PROBE(tick, member),
     ],
-  ],
-  unpaired: [
-    (tick, member) => [...PROBE(tick, member), [300, 'out', noise(200)]],
-    { protocol: 'tcp' },
   ],
   relayed: [(tick, member) => [...PROBE(tick, member), [0.3, 'third', noise(60)]]],
   receipt: [
@@ -206,16 +244,17 @@ const DOUBTFUL: Readonly<Record<string, readonly [Script, Setting?]>> = {
 }
 
 for (const [expected, [script, setting]] of Object.entries(DOUBTFUL)) {
-  test(`the doubt "${expected}" denies the ✓, unless the requests are named pings`, () => {
+  const code = ['unpaired', 'relayed'].includes(expected) ? 'timed-request' : 'probe-unproven'
+  test(`the doubt "${expected}" gives ${code}, unless the requests are named pings`, () => {
     const { doubt, kinds } = observe(script, setting)
-    assert.deepEqual([doubt, doubtFinding(doubt, kinds, 30).code], [expected, 'probe-unproven'])
+    assert.deepEqual([doubt, doubtFinding(doubt, kinds, 30).code], [expected, code])
     const named: Script = (tick, member) =>
       script(tick, member).map(([ms, way, content]) => [
         ms,
         way,
         ms === 0 ? `${content} ping` : content,
       ])
-    assert.equal(observe(named, setting).doubt, undefined)
+    assert.equal(observe(named, setting).doubt, expected === 'quic' ? 'quic' : undefined)
   })
 }
 

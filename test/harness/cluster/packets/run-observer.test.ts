@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import type { AgentEvent } from '../../../../agent/index.ts'
+import type { AgentEvent } from '../../../../agent/contract.ts'
 import { clusterKeys } from '../../../../agent/wire/cluster-keys.ts'
 import { encodeMessage } from '../../../../agent/wire/codec.ts'
 import { RunObserver } from '../../../../harness/cluster/packets/run-observer.ts'

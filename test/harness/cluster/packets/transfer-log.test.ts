@@ -70,3 +70,61 @@ test('a lost write, and those behind it, arrive with the retransmission', () => 
     [2, 601, 20],
   ])
 })
+
+/** A step is [ms after the call began, whether the server writes, payload]. Returns the last call's messages as [ms, bytes]. */
+function lastCallOf(stepsOf, opening = []) {
+  const log = new TransferLog()
+  const calls = [[[0, false, '']], opening, ...Array.from({ length: 20 }, (_, at) => stepsOf(at))]
+  const sequences = [0, 0]
+  for (const [call, steps] of calls.entries())
+    for (const [ms, isServer, text] of steps) {
+      const ends = ['10.0.0.1:40000', '10.0.0.2:9000']
+      const [from, to] = isServer ? ends.reverse() : ends
+      const bytes = ipPacket({ protocol: 'tcp', from, to, payload: Buffer.from(text, 'latin1') })
+      bytes.writeUInt32BE(sequences[Number(isServer)], 24)
+      sequences[Number(isServer)] += text.length
+      bytes[33] = text === '' ? SYN : PUSH
+      const sentNs = 1e6 * (1000 * call + ms)
+      log.add({ sentNs, arrivesNs: sentNs, bytes })
+    }
+  const messages = log.writes.map(({ sentNs, bytes }) => [sentNs / 1e6 - 21_000, bytes])
+  return messages.filter(([ms]) => ms >= 0)
+}
+
+const record = (bytes) => `\x17\x03\x03\0${String.fromCharCode(bytes + 17)}`.padEnd(bytes + 22, 'x')
+const OFFERS_HTTP2 = [[0, false, '\x16\x03\x01\0\x20\x01\x02h2']]
+const BODY = '{"type":"state","from":40001}'
+
+// biome-ignore format: one case per line
+const CALLS = [
+  ['a length of one byte', [[0, false, BODY], [1, true, '\x1d'], [31, true, BODY]], [[0, 29], [31, 30]]],
+  ['the length of a netstring', [[0, false, BODY], [1, true, '29:'], [31, true, `${BODY},`]], [[0, 29], [31, 33]]],
+  ['an encrypted length', [[0, false, record(40)], [1, true, record(4)], [31, true, record(40)]], [[0, 62], [31, 88]]],
+  ['a late message of the server’s own', [[0, false, record(40)], [1, true, record(20)], [600, true, record(90)]], [[0, 62], [1, 42], [600, 112]]],
+  ['early headers and a body of a control frame’s size', [[0, false, record(60)], [1, true, record(11)], [31, true, record(13)]], [[0, 82], [31, 68]], OFFERS_HTTP2],
+  ['an empty gRPC call', [[0, false, record(43)], [30, true, record(26)]], [[0, 65], [30, 48]], OFFERS_HTTP2],
+  ['PINGs around an empty call', [[0, false, record(43)], [1, true, record(30)], [2, false, record(17)], [30, true, record(50)], [31, false, record(30)], [60, true, record(17)]], [[0, 65], [30, 72]], OFFERS_HTTP2],
+]
+
+for (const [name, steps, expected, opening] of CALLS)
+  test(`the messages are found beside ${name}`, () =>
+    assert.deepEqual(
+      lastCallOf(() => steps, opening),
+      expected,
+    ))
+
+test('a delimiter that is sometimes written by itself belongs to its message', () => {
+  const stepsOf = (at) => [
+    ...(at % 3 === 1
+      ? [
+          [0, false, BODY],
+          [5, false, '\n'],
+        ]
+      : [[0, false, `${BODY}\n`]]),
+    [6, true, 'ack from 9000\n'],
+  ]
+  assert.deepEqual(lastCallOf(stepsOf), [
+    [5, 30],
+    [6, 14],
+  ])
+})

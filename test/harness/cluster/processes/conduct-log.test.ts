@@ -78,13 +78,11 @@ test('violations and races are grouped by signature, and an ordinary error is no
   )
 })
 
-test('the lines of a fatal report are no logged errors, and the exit answers to their signatures', () => {
-  const log = new ConductLog({ forget: (lines) => lines.map((line) => `error: ${line}`) })
-  const exit = log.takeEnd({
-    unexpectedExit: { formerSignatures: ['old'] },
-    crashes: { endingLogLines: ['boom'] },
-  })
-  assert.deepEqual(exit.formerSignatures, ['old', 'error: boom'])
+test('the lines of a fatal report are no logged errors', () => {
+  const forgotten = []
+  const log = new ConductLog({ forget: (lines) => forgotten.push(...lines) })
+  log.takeEnd({ unexpectedExit: {}, crashes: { endingLogLines: ['boom'] } })
+  assert.deepEqual(forgotten, ['boom'])
 })
 
 test("the failure of any member's adapter is reported", () => {

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { type AgentEvent, configFrom } from '../../../../agent/index.ts'
+import type { AgentEvent } from '../../../../agent/contract.ts'
+import { configFrom } from '../../../../agent/protocol/presets.ts'
 import {
   LaunchedProcess,
   type LaunchOptions,

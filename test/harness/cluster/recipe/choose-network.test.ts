@@ -8,7 +8,7 @@ import {
   isLoopbackAccepted,
   mustTakeTurns,
 } from '../../../../harness/cluster/recipe/choose-network.ts'
-import { announceNetwork } from '../../../../harness/measurements/building/network-needs.ts'
+import { announceNetwork } from '../../../../harness/measurements/sides/network-needs.ts'
 import { networkMissing } from '../../../support/network-missing.ts'
 
 const mine = { name: 'mine', isOurs: false }
@@ -28,12 +28,12 @@ test('with namespaces, only a wish leads to loopback, and our agent stays reacha
 }, async () => {
   const requests = [
     { program: mine },
-    { program: local, isVirtual: true },
+    { program: local, network: 'virtual' },
     { program: { ...agent, rttSource: 'decoder' as const } },
     { program: local },
-    { program: server, isVirtual: false },
+    { program: server, network: 'loopback' },
     { program: agent },
-    { program: agent, isVirtual: false },
+    { program: agent, network: 'loopback' },
   ]
   const [own, uncaptured] = [{ loopback: 'private' }, { loopback: 'uncaptured' }]
   assert.deepEqual(await Promise.all(requests.map(chooseNetwork)), [
@@ -52,8 +52,8 @@ test('without namespaces a program falls back, but a server only by the flag, an
   withoutNamespaces(context)
   const fallsBack = async (request) => (await chooseNetwork(request)).obstacle !== undefined
   assert.equal(await fallsBack({ program: mine }), true)
-  assert.equal(await fallsBack({ program: server, isVirtual: false }), true)
-  assert.deepEqual(await chooseNetwork({ program: mine, isVirtual: true }), {})
+  assert.equal(await fallsBack({ program: server, network: 'loopback' }), true)
+  assert.deepEqual(await chooseNetwork({ program: mine, network: 'virtual' }), {})
   await assert.rejects(chooseNetwork({ program: server }), /consul/)
   await assert.rejects(chooseCommonNetwork([local, server], undefined), /consul/)
 })

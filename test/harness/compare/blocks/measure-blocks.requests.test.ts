@@ -64,21 +64,7 @@ describe('resuming', () => {
   const resumed = (asked: object, stored: object) =>
     withStoredOptions(asked as never, stored as never)
 
-  test('by id restores the stored options and changed settings', () => {
-    const settings = {
-      base: { protocol: { relayCount: 1, gossipFanout: 9 }, turned: ['relayCount'] },
-    }
-    const stored = set({ planned: 4, settings }, { nodes: 7, jobs: 2, preset: 'lan' })
-    const { runOptions, settings: restored } = resumed(
-      request({}, { isDefaultWarmup: true }),
-      stored,
-    )
-    assert.deepEqual([runOptions.nodes, runOptions.jobs, runOptions.isDefaultWarmup], [7, 2, false])
-    assert.deepEqual(restored, { preset: 'lan', changed: { relayCount: 1 } })
-    assert.equal(resumed(request(), set()).settings.preset, undefined)
-  })
-
-  test('with flags keeps them, and takes only a default warm-up from the stored plan', () => {
+  test('keeps the options, and takes only a default warm-up from the stored plan', () => {
     const stored = set({ planned: 4 }, { nodes: 7, warmupMs: 5000 })
     const values = [true, false].map((isDefaultWarmup) => {
       const { runOptions } = resumed(request({ isParticular: true }, { isDefaultWarmup }), stored)
@@ -88,17 +74,5 @@ describe('resuming', () => {
       [2, 5000, false],
       [2, 1000, false],
     ])
-  })
-
-  test('by id is refused if the plan lacks the settings of a side that is not our agent', () => {
-    const other = { name: 'serf', commit: null }
-    for (const stored of [
-      set({ base: other }),
-      set({ candidate: other }),
-      set({}, { project: { start: 'x' } }),
-    ]) {
-      assert.throws(() => resumed(request(), stored), /does not record the settings/)
-      assert.equal(resumed(request({ base: 'serf' }), stored).runOptions.nodes, 2)
-    }
   })
 })

@@ -8,7 +8,7 @@ import { storedPlan } from '../../../../harness/compare/blocks/block-set.ts'
 import { performCompare } from '../../../../harness/compare/perform-compare.ts'
 import { waitFor } from '../../../../harness/machine/wait.ts'
 import { emptyCache } from '../../../support/empty-cache.ts'
-import { mockContext, NOT_CONVERGED, STARVED, withExits } from '../../../support/mock-executor.ts'
+import { mockContext, STARVED, withExits } from '../../../support/mock-executor.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
@@ -76,36 +76,21 @@ for (const [cpuShare, rounds] of [
   })
 }
 
-test('later rounds are as short as their samples allow, unless the user has set the length', async () => {
-  const lengths = async (options) => {
-    const context = subject(0.03, ({ durationMs }) => ({
-      rtt: { ...SAMPLE.rtt, count: durationMs / 10, ...PRECISE },
-    }))
-    await compare(context, { blocks: 2, ...options })
-    return context.measured().map(({ durationMs }) => durationMs)
-  }
-  assert.deepEqual(await lengths({ nodes: 2 }), [10_000, 10_000, 5000, 5000])
-  assert.deepEqual(await lengths({ duration: '7s' }), Array(4).fill(7000))
-})
-
-test('what run has measured of the command sizes the first round, and chooses its kind of request', async () => {
+test('what run has measured of the command says whether the sides take turns, and chooses its kind of request', async () => {
   await using _ = await emptyCache()
   const timed = { transport: 'udp', requestBytes: 40, replyBytes: 40 } as const
   const firstRunWith = async (cores: number) => {
     await using out = await temporaryFolder()
     const command = `true ${cores} {address} {seeds}`
-    await updateKept(
-      { typedCommand: command },
-      { footprint: { timed, perMember: { samplesPerS: 0.1, cores } } },
-    )
+    await updateKept({ typedCommand: command }, { footprint: { timed, perMember: { cores } } })
     const context = subject(0.01)
     const session = { signal: context.signal, experimentContext: async () => context }
     await performCompare([command, command], { out: out.path, blocks: 1 }, session)
-    const [{ durationMs, isDuet, timedChoice }] = context.measured()
-    return [durationMs, isDuet, timedChoice]
+    const [{ isDuet, timedChoice }] = context.measured()
+    return [isDuet, timedChoice]
   }
-  assert.deepEqual(await firstRunWith(0.0001), [25_000, true, timed])
-  assert.deepEqual(await firstRunWith(availableParallelism() / 4), [20_000, undefined, timed])
+  assert.deepEqual(await firstRunWith(0.0001), [true, timed])
+  assert.deepEqual(await firstRunWith(availableParallelism() / 4), [undefined, timed])
 })
 
 test('blocks do not overlap for a high percentile that the user named', async () => {
@@ -154,16 +139,10 @@ const sourced = (base, candidate) => (run) => {
   const rttSource = run.program.rttSource ?? (run.name.includes('base') ? base : candidate)
   return { measuredUnder: { ...SAMPLE.measuredUnder, rttSource } }
 }
-const probing =
-  (perMemberS: number, more = (_run) => ({})) =>
-  (run) => ({
-    rtt: { ...SAMPLE.rtt, count: (perMemberS * run.nodes * run.durationMs) / 1000 },
-    ...more(run),
-  })
 
 for (const [name, cpuShare, more, options, expected, setAside] of [
-  ['two light clusters stay together', 0.125, undefined, {}, { isDuet: true }, 0],
-  ['two busy clusters take turns', 0.126, undefined, {}, { isDuet: undefined }, 1],
+  ['two light clusters stay together', 0.25, undefined, {}, { isDuet: true }, 0],
+  ['two busy clusters take turns', 0.251, undefined, {}, { isDuet: undefined }, 1],
   [
     'both sides are timed from packets if only one logs its RTT',
     0.01,
@@ -179,39 +158,6 @@ for (const [name, cpuShare, more, options, expected, setAside] of [
     {},
     { isRttFromPackets: undefined },
     0,
-  ],
-  ['slow probes in overlapping blocks keep four members', 0.01, probing(1), {}, { nodes: 4 }, 0],
-  [
-    'slow probes in serial runs get 16 members',
-    0.01,
-    probing(1),
-    { serial: true },
-    { nodes: 16 },
-    1,
-  ],
-  [
-    'but not if the user has set the size',
-    0.01,
-    probing(1),
-    { serial: true, nodes: 4 },
-    { nodes: 4 },
-    0,
-  ],
-  [
-    'and not if so many fail to converge',
-    0.01,
-    probing(1, ({ nodes }) => nodes > 4 && NOT_CONVERGED),
-    { serial: true },
-    { nodes: 4 },
-    4,
-  ],
-  [
-    'a named percentile gets its samples',
-    0.01,
-    probing(5),
-    { primary: 'rtt.p99' },
-    { durationMs: 23_000 },
-    1,
   ],
 ]) {
   test(`after the first round, ${name}`, async () => {

@@ -2,12 +2,10 @@
 import assert from 'node:assert/strict'
 import { availableParallelism } from 'node:os'
 import { test } from 'node:test'
-import { TOO_FEW_MESSAGES } from '../../../../analysis/metrics/inference/cycles-by-time.ts'
 import { refit } from '../../../../harness/compare/blocks/refit.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
 const { record: RECORD } = sampleRun({ agents: 2, durationS: 2 })
-const FITTING = { sizing: ['durationMs'], metrics: [] }
 const EXIT = { code: 'unfinished', message: 'exited', advice: null }
 
 /** Each block is two letters, for its base and its candidate: `.` worked, `r` worked when it was repeated, and `x` failed twice. */
@@ -26,7 +24,7 @@ function after(blocks: string[], { cores = 0, startedAlone = [true, true] } = {}
       rejected: { '.': [], r: [EXIT], x: [EXIT, EXIT] }[block[at]],
     })),
   )
-  const tried = { ...FITTING, choice, pairing: sides, round: { blocks: results }, load: { cores } }
+  const tried = { choice, pairing: sides, round: { blocks: results }, load: { cores } }
   const next = refit(tried)?.choice
   return next && [next.blocksMax, next.runOptions.isDuet]
 }
@@ -66,55 +64,3 @@ for (const [name, blocks, options, expected] of [
     assert.deepEqual(after(blocks, options), expected)
   })
 }
-
-test('a first round with too few messages for an RTT is made longer once, unless its length was given', () => {
-  const lengthAfter = (rttWithheld: string, durationMs: number, sizing = ['durationMs']) => {
-    const runOptions = { nodes: 4, durationMs }
-    const run = {
-      trial: { arm: 'base' },
-      record: { ...RECORD, rtt: null, rttWithheld },
-      rejected: [],
-    }
-    const tried = { sizing, metrics: [], choice: { runOptions }, pairing: { runOptions } }
-    return refit({ ...tried, round: { blocks: [[run]] } })?.choice.runOptions.durationMs
-  }
-  assert.deepEqual(
-    [
-      lengthAfter(TOO_FEW_MESSAGES, 10_000),
-      lengthAfter(TOO_FEW_MESSAGES, 30_000),
-      lengthAfter(TOO_FEW_MESSAGES, 10_000, []),
-      lengthAfter('members only gossip', 10_000),
-    ],
-    [30_000, undefined, undefined, undefined],
-  )
-})
-
-/** The options after a serial round whose two runs had this many samples, with this load. */
-function optionsAfter(counts: number[], sizing: string[], load = { cores: 0, bytes: 0 }) {
-  const runOptions = { nodes: 4, durationMs: 10_000 }
-  const block = counts.map((count, at) => ({
-    trial: { arm: ['base', 'candidate'][at] },
-    record: { ...RECORD, durationS: 10, rtt: { ...RECORD.rtt, count } },
-    rejected: [],
-  }))
-  const tried = { sizing, metrics: [], choice: { runOptions }, pairing: { runOptions }, load }
-  return refit({ ...tried, round: { blocks: [block], overheadMs: 0 } })?.choice.runOptions
-}
-
-test('runs without a median are made as long as their rate needs', () => {
-  const lengths = [
-    [4, 4],
-    [8, 8],
-  ].map((counts) => optionsAfter(counts, ['durationMs'])?.durationMs)
-  assert.deepEqual(lengths, [20_000, undefined])
-})
-
-test('a cluster is made larger only if the machine carries it', () => {
-  const loads = [
-    { cores: 0.01, bytes: 1 },
-    { cores: availableParallelism(), bytes: 1 },
-    { cores: 0.01, bytes: 2 ** 50 },
-  ]
-  const sizes = loads.map((load) => optionsAfter([8, 8], ['nodes'], load)?.nodes)
-  assert.deepEqual(sizes, [16, undefined, undefined])
-})

@@ -67,7 +67,7 @@ for (const [title, { name, isAtStart, run }] of Object.entries(PLANTED)) {
         assert.deepEqual(result.changes, [
           { kind: 'failure', name, base: 0, candidate: 1, unit: 'share', verdict: 'regression' },
         ])
-        assert.deepEqual(exitCodes, isAtStart ? [1, 99, 1] : [0, 99, 3])
+        assert.deepEqual(exitCodes, [isAtStart ? 1 : 0, 99, 99])
         assert.ok(result.metrics.every(({ candidate }) => candidate.runs === 0))
         assert.ok(context.measured().length <= 12, `${context.measured().length} runs`)
       })
@@ -79,7 +79,7 @@ for (const [title, { name, isAtStart, run }] of Object.entries(PLANTED)) {
       assert.deepEqual([result.verdict, result.failures.blamed], ['inconclusive', 'base'])
       assert.partialDeepStrictEqual(result.changes, [{ name, verdict: 'improvement' }])
       assert.match(result.reason, /^only the base failed/)
-      assert.deepEqual(exitCodes, isAtStart ? [1, 1, 1] : [0, 0, 3])
+      assert.deepEqual(exitCodes, [isAtStart ? 1 : 0, 1, 1])
     })
 
     test('on both sides fails the measurement', async () => {
@@ -91,8 +91,8 @@ for (const [title, { name, isAtStart, run }] of Object.entries(PLANTED)) {
       }
       const { result, exitCodes, document } = await comparing
       assert.deepEqual([result.verdict, result.failures.blamed], ['inconclusive', 'both'])
-      assert.deepEqual([result.changes, document.verdict.tone], [[], 'bad'])
-      assert.deepEqual(exitCodes, [name === 'exit' ? 1 : 0, 1, 3])
+      assert.deepEqual([result.changes, document.verdict.tone], [[], 'attention'])
+      assert.deepEqual(exitCodes, [name === 'exit' ? 1 : 0, 1, 1])
     })
   })
 }
@@ -124,7 +124,7 @@ test('a single exit of the candidate is in the headline, and prevents both verdi
     const planted = (_, name) => name === once && withExits(1)
     const { result, document, exitCodes } = await compare(out.path, planted, { blocks: 6 })
     assert.deepEqual([result.verdict, result.failures.blamed], ['inconclusive', null])
-    assert.deepEqual([result.metrics[0].verdict, exitCodes], ['equivalent', [0, 0, 3]])
+    assert.deepEqual([result.metrics[0].verdict, exitCodes], ['equivalent', [0, 1, 1]])
     assert.deepEqual([document.verdict.quote, result.failures.candidate.failed], [[PANIC], 1])
   }
 })
@@ -151,13 +151,13 @@ test('a candidate that misses the crash in half of its runs is a regression', as
   )
 })
 
-test('occasional exits on both sides leave the timing verdict, without a check mark', async () => {
+test('occasional exits on both sides leave the timings, and fail a gate', async () => {
   await using out = await temporaryFolder()
   const planted = (_, name) =>
     /^block-0(?:2-base|[35]-candidate)$/.test(name) && { ...withExits(1), ...withRtt(1) }
   const { result, document, exitCodes } = await compare(out.path, planted)
-  assert.deepEqual([result.verdict, document.verdict.tone], ['equivalent', 'attention'])
-  assert.deepEqual([result.failures.blamed, exitCodes], [null, [0, 0, 0]])
+  assert.deepEqual([result.metrics[0].verdict, document.verdict.tone], ['equivalent', 'attention'])
+  assert.deepEqual([result.failures.blamed, exitCodes], [null, [0, 1, 1]])
   assert.ok(result.metrics[0].candidate.high < 2e-4)
 })
 
@@ -194,7 +194,7 @@ test('a side with a member that never probes is named, and gets no check mark', 
   await using out = await temporaryFolder()
   const planted = (side) => side === 'candidate' && warned('members-not-probing')
   const { result, document } = await compare(out.path, planted, { blocks: 6 })
-  assert.deepEqual([result.verdict, document.verdict.tone], ['equivalent', 'bad'])
+  assert.deepEqual([result.verdict, document.verdict.tone], ['regression', 'bad'])
   assert.ok(result.warnings.some(({ message }) => message.startsWith("in 6 of the candidate's")))
 })
 
@@ -209,7 +209,7 @@ test('a crash when told to stop is held against a side, whose runs keep their ti
   const exits = withExits(4).exits.map((exit) => ({ ...exit, isOnStop: true }))
   for (const [sides, verdict, tone] of [
     [/candidate/, 'regression', 'bad'],
-    [/./, 'equivalent', 'attention'],
+    [/./, 'inconclusive', 'attention'],
   ]) {
     await using out = await temporaryFolder()
     const { result, document } = await compare(out.path, (side) => sides.test(side) && { exits }, {

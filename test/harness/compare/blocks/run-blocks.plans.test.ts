@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { UnmeasurableError } from '../../../../harness/building/checkout/build-checkout.ts'
 import {
   findMeasuredBlocks,
   readBlocks,
@@ -9,7 +10,6 @@ import {
 import { blockTrials } from '../../../../harness/compare/blocks/block-trials.ts'
 import { BlockRunner } from '../../../../harness/compare/blocks/run-blocks.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
-import { UnmeasurableError } from '../../../../harness/measurements/building/build-checkout.ts'
 import { mockContext, type Script, SHORT_OF_CPU } from '../../../support/mock-executor.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'

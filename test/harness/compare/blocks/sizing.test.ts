@@ -3,12 +3,11 @@ import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { availableParallelism } from 'node:os'
 import { test } from 'node:test'
-import { blockStartMs } from '../../../../harness/compare/blocks/admission.ts'
-import { blocksAtOnceFor, hasRoomForUntimed } from '../../../../harness/compare/blocks/capacity.ts'
+import { blocksAtOnceFor } from '../../../../harness/compare/blocks/capacity.ts'
 import {
   beforeSizing,
   chooseSurroundings,
-  nextDurationMs,
+  goalOf,
   withFirstDuration,
 } from '../../../../harness/compare/blocks/sizing.ts'
 import { shortRun } from '../../../support/short-run.ts'
@@ -54,26 +53,6 @@ test('the first round is shorter only if the probe interval that we set gives a 
   assert.equal(firstMs(AGENT, 50, {}, []), 10_000)
 })
 
-test('the first round gets the samples for a median, at the rate that run has measured', () => {
-  const firstMs = (intervalS: number, isDuet = true) =>
-    withFirstDuration(sidesOf(FIXED_INTERVAL, { durationMs: 10_000, isDuet }), ['durationMs'], {
-      perMember: { samplesPerS: 1 / intervalS },
-    }).durationMs
-  assert.deepEqual(
-    [firstMs(1), firstMs(10), firstMs(10, false), firstMs(600)],
-    [10_000, 25_000, 20_000, 110_000],
-  )
-})
-
-test('a heavy start takes as long as that of the first block, and other work slows a light one', () => {
-  const load = { startCpuS: 1, cores: 0, machineShare: 0 }
-  const startMs = (more: object) => blockStartMs({ nodes: 4 }, { ...load, ...more }, 60_000)
-  assert.deepEqual(
-    [startMs({ machineShare: 1 }) / startMs({}), startMs({ startCpuS: 20 })],
-    [2, 60_000],
-  )
-})
-
 test('background traffic is only for the median of members with a fixed interval, within a CPU quota', async (t) => {
   const { readFileSync } = fs
   const hasTraffic = async (sides, metrics = [], quota = 'max 100000') => {
@@ -103,37 +82,21 @@ test('unshielded agents defer their telemetry, if both builds take a report inte
   assert.deepEqual([await defers(recent), await defers(AGENT)], [true, undefined])
 })
 
-/** A run of 10 s whose median has this relative standard error. */
-function run(samplesPerS: number, error: number) {
-  const intervals = { p50: [Math.exp(-1.96 * error), Math.exp(1.96 * error)] }
-  return { durationS: 10, rtt: { count: 10 * samplesPerS, intervals } }
-}
-
-const lengthAfter = (records, overheadMs, metrics = []) =>
-  nextDurationMs({ durationMs: 10_000 }, records, overheadMs, metrics)
-
-test('later runs have the length that reaches a given precision soonest', () => {
-  const [overheadS, error] = [9, 0.05]
-  const timeToPrecision = (lengthS) =>
-    (0.03 ** 2 + (2 * error ** 2 * 10) / lengthS) * (overheadS + lengthS)
-  const lengths = Array.from({ length: 60 }, (_, index) => index + 1)
-  const [bestS] = lengths.sort((one, other) => timeToPrecision(one) - timeToPrecision(other))
-  assert.equal(lengthAfter([run(8, error)], 1000 * overheadS), 1000 * bestS)
+test('a window is short or left early only if the median is what is asked', () => {
+  const goal = (state, fitting = {}, options = {}) => {
+    const asked = { sizing: ['durationMs'], metrics: [], ...fitting }
+    const found = goalOf({ durationMs: 10_000, ...options }, asked, state)
+    return found && [found.leavesEarly, found.samplesEnough, found.samplesNeeded]
+  }
+  assert.deepEqual(goal('undecided'), [true, Infinity, 0])
+  assert.deepEqual(goal('median'), [false, 100, 0])
+  assert.deepEqual(goal('suspect'), [false, Infinity, 0])
+  assert.deepEqual(goal('fixed-count'), [false, Infinity, 0])
+  assert.deepEqual(goal('median', { metrics: ['rtt.p99'] }), [false, Infinity, 460])
+  assert.deepEqual(goal('undecided', { metrics: ['cpu.perAgent'] }), [false, Infinity, 0])
+  assert.equal(goal('undecided', { sizing: [] }), undefined)
+  assert.equal(goal('undecided', {}, { defersTelemetry: true }), undefined)
 })
-
-for (const [name, records, overheadMs, metrics, expectedMs] of [
-  ['last 5 s at least', [run(400, 0.001)], 4000, [], 5000],
-  ['keep the p99 of the slower side', [run(400, 0.001), run(47, 0.001)], 4000, [], 9000],
-  ['last 30 s at most, however slow the start', [run(4, 0.05)], 90_000, [], 30_000],
-  ['are long enough for a metric that the user named', [run(4, 0.001)], 4000, ['rtt.p99'], 115_000],
-  ['keep enough probes to recognize them', [run(0.8, 0.001)], 4000, [], 30_000],
-  ['ignore a run without samples', [run(4, 0.05), { rtt: null }], 90_000, [], 30_000],
-  ['last 10 s without samples', [{ durationS: 10, rtt: null }], 4000, ['rtt.p99'], 10_000],
-]) {
-  test(`later runs ${name}`, () => {
-    assert.equal(lengthAfter(records, overheadMs, metrics), expectedMs)
-  })
-}
 
 const LIGHT = { cores: 0.001, bytes: 1, packetsPerS: 160, machineShare: 0.1 }
 const using = (share: number) => ({ cores: share * availableParallelism() })
@@ -157,9 +120,3 @@ for (const [name, load, blocks, options = {}, build = FIXED_INTERVAL] of [
     assert.equal(blocksAtOnceFor(sidesOf(build, options), { ...LIGHT, ...load }), blocks)
   })
 }
-
-test('the untimed trials start beside a round only if four further blocks would fit', () => {
-  const hasRoom = (share) =>
-    hasRoomForUntimed(sidesOf(FIXED_INTERVAL), { ...LIGHT, ...using(share) }, 8)
-  assert.deepEqual([hasRoom(0.02), hasRoom(0.022)], [true, false])
-})

@@ -1,6 +1,7 @@
 /** The error rates of the stopping rule and the judgement together, for the most blocks that the default budget plans. */
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
+import { withDecision } from '../../../../analysis/compare/report/comparison-verdict.ts'
 import { countFailures } from '../../../../analysis/judgement/failures/run-failures.ts'
 import { METRICS } from '../../../../analysis/metrics/catalogue.ts'
 import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
@@ -9,7 +10,6 @@ import { judgeComparison } from '../../../../harness/compare/judge-sides.ts'
 import { measuredSides } from '../../../../harness/compare/sides.ts'
 import { calibrate, shareOf } from '../../../support/calibration.ts'
 import { figuresOf, noisy } from '../../../support/compared-texts.ts'
-import { measuredCost } from '../../../support/cost-runs.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
 const TRIALS = 100
@@ -24,10 +24,6 @@ const SET = {
   options: { isSized: true, scenario: 'steady' },
   criteria: CRITERIA,
 }
-/** Every other comparison has counts that rose, which must not weaken `verdict`. */
-const COUNTS = [1, 2].map((factor) =>
-  measuredCost({ factors: { 'join.instructions': factor } }, {}),
-)
 
 // The other metrics are equal on both sides, and testing them would take most of the time.
 const CATALOGUE = [...METRICS]
@@ -37,7 +33,7 @@ before(() =>
 after(() => METRICS.splice(0, Infinity, ...CATALOGUE))
 
 /** The p99 has a noise of 30 %, and three tenths of the slowdown. */
-async function simulate(slowdown: number, noise: number, counted: object, random: () => number) {
+async function simulate(slowdown: number, noise: number, random: () => number) {
   const run = (p50: number, p99: number) => ({
     ...SAMPLE,
     warnings: [],
@@ -51,15 +47,15 @@ async function simulate(slowdown: number, noise: number, counted: object, random
     base: run(1, 1),
     candidate: run(p50, p99s[at]),
   }))
-  for (const look of SET.sequential.looks) {
+  for (const look of [4, ...SET.sequential.looks]) {
     const blocks = all.slice(0, look)
     const none = countFailures(blocks.map(() => null))
     const failures = { base: none, candidate: none }
     const stopped = reasonToStop(SET, { blocks, failures, elapsedMs: 0, blockMs: 1 })
     if (stopped === undefined) continue
-    const sides = { ...measuredSides({ ...SET, blocks, failures, stopped }), counted }
+    const sides = measuredSides({ ...SET, blocks, failures, stopped })
     const options = { ...CRITERIA, seed: 1, resultsDir: SET.folder }
-    return (await judgeComparison(sides, options)).comparison
+    return withDecision(await judgeComparison(sides, options))
   }
   assert.fail('the last look did not end the comparison')
 }
@@ -68,14 +64,14 @@ function trialsOf(slowdown: number, noise: number) {
   const random = seededRandom(1)
   return {
     trials: TRIALS,
-    trial: async (at: number) => figuresOf(await simulate(slowdown, noise, COUNTS[at % 2], random)),
+    trial: async () => figuresOf(await simulate(slowdown, noise, random)),
   }
 }
 
 for (const [noise, slowdownPin, noOpPin] of [
-  [0.03, '73008dd9', '9fc92f73'],
-  [0.07, '22b9c100', 'b4d04a14'],
-  [0.12, 'e0124c41', 'a034bfc9'],
+  [0.03, '1f1a4cf7', 'df81533a'],
+  [0.07, 'af099b2f', '4a320da5'],
+  [0.12, 'f2669845', '63697d0a'],
 ] as const) {
   test(`at a noise of ${noise}, the gate and the verdict catch 97 % of slowdowns of 8 %`, () =>
     calibrate({

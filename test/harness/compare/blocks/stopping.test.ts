@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
-import { verdictSentences } from '../../../../analysis/compare/report/comparison-verdict.ts'
 import { storedPlan } from '../../../../harness/compare/blocks/block-set.ts'
 import { planWithin, reasonToStop } from '../../../../harness/compare/blocks/stopping.ts'
 import { performCompare } from '../../../../harness/compare/perform-compare.ts'
@@ -120,7 +119,7 @@ test('stops after one block if no primary metric is measured', async () => {
     [result.verdict, set.stopped, set.blocks.length],
     ['inconclusive', 'unmeasurable', 1],
   )
-  assert.match(verdictSentences(result)[0], /^The first block .*--primary/)
+  assert.match(result.reason, /^the first block .*--primary/)
   const other = { rtt: null, implementation: { ...SAMPLE.implementation, name: 'other' } }
   const silent = subject(same, ({ name }) => (name.includes('candidate') ? other : {}))
   assert.match((await compare(out.path, silent, {}, FIXED)).result.reason, /only the candidate/)

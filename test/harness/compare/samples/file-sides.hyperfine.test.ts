@@ -68,17 +68,17 @@ test('an export of one command is refused with that reason', () => {
   assert.throws(() => pairsIn(exportOf(['a'])), /runs has only one command/)
 })
 
-test('a command whose runs all failed is not called removed', async () => {
+test('a command whose runs all failed is not called missing', async () => {
   const results = [
     { command: 'a', times: [1] },
     { command: 'b', times: [2], exit_codes: [1] },
   ]
   const comparison = await compareTexts(exportOf([...'abc']), JSON.stringify({ results }))
-  assert.deepEqual(JSON.stringify(seriesBlocks(comparison)).match(/"[bc]"|no values|removed/g), [
+  assert.deepEqual(JSON.stringify(seriesBlocks(comparison)).match(/"[bc]"|no values|missing/g), [
     '"b"',
     'no values',
     '"c"',
-    'removed',
+    'missing',
   ])
 })
 

@@ -153,7 +153,7 @@ describe("a comparison of hyperfine's exports", () => {
   for (const [name, base, candidate, expected] of [
     ['no failed run', exportOf(1, 0), exportOf(0.5, 0), ['improvement', 'good']],
     ['a failing candidate', exportOf(1, 0), exportOf(0.5, 6), ['inconclusive', 'attention']],
-    ['a failing base', exportOf(1, 1), exportOf(0.5, 0), ['improvement', 'attention']],
+    ['a failing base', exportOf(1, 1), exportOf(0.5, 0), ['inconclusive', 'attention']],
     ['a failing and slower candidate', exportOf(1, 0), exportOf(2, 1), ['regression', 'bad']],
   ] as const) {
     test(`with ${name} is ${expected.join(', ')}`, async () => {
@@ -215,7 +215,7 @@ describe('a comparison of lists', () => {
   for (const [name, base, candidate, expected] of [
     ['a header and a comment', steady, `time\n# Monday\n${steady}`, ['equivalent', 'good']],
     ['timeouts', steady, steady + 'timeout\n'.repeat(20), ['inconclusive', 'attention']],
-    ['a timeout in the base', `timeout\n${steady}`, steady, ['equivalent', 'attention']],
+    ['a timeout in the base', `timeout\n${steady}`, steady, ['inconclusive', 'attention']],
     ['thousands', steady, steady + '1,894.1\n'.repeat(20), ['regression', 'bad']],
   ] as const) {
     test(`with ${name} is ${expected.join(', ')}`, async () => {

@@ -18,6 +18,17 @@ const has = ({ warnings }: Comparison, code: string): boolean =>
   warnings.some((one) => one.code === code)
 const changeOf = ({ metrics }: Comparison): string | undefined => metrics[0]?.change?.toFixed(2)
 
+test('a Go benchmark whose operations changed their size gets no ✓', async () => {
+  const sized = (ns: number, bytes: number) =>
+    around(ns)
+      .map((time) => `BenchmarkEncode-8 1000 ${time} ns/op ${(1e3 * bytes) / time} MB/s\n`)
+      .join('')
+  assert.equal(outcome(await compareTexts(sized(1000, 1024), sized(400, 1024))), 'improvement good')
+  const { decision, flaws } = await compareTexts(sized(1000, 1024), sized(400, 512))
+  assert.equal(decision?.mark, 'attention')
+  assert.match(JSON.stringify(flaws), /has 512 B instead of 1\.00 KiB/)
+})
+
 describe('a suite', () => {
   test('has a table for each unit, with the worst first and the unmatched last', async () => {
     const comparison = await compareTexts(
@@ -41,7 +52,7 @@ describe('a suite', () => {
         'Slow: regression',
         'Fast: improvement',
         'Same: equivalent',
-        'Gone: removed',
+        'Gone: missing',
         'New: added',
         'Slow: regression',
       ],
@@ -64,14 +75,23 @@ describe('a suite', () => {
       assert.equal(outcome(await compareTexts(suite, candidate)), 'inconclusive attention')
   })
 
+  test('fails every gate if the candidate lacks a benchmark, but not if it adds one', async () => {
+    const [two, three] = [go('A', 10) + go('B', 20), go('A', 10) + go('B', 20) + go('C', 5)]
+    const { decision, flaws } = await compareTexts(three, two)
+    assert.equal(flaws?.[0]?.kind, 'series-missing')
+    assert.deepEqual([decision?.mark, decision?.exitCodes.regression], ['attention', 1])
+    assert.match(decision?.sentence ?? '', /new lacks C/)
+    assert.equal(outcome(await compareTexts(two, three)), 'equivalent good')
+  })
+
   test('keeps packages apart, and matches across numbers of cores', async () => {
     const [a, b] = [`pkg: x/a\n${go('Run', 10)}`, `pkg: x/b\n${go('Run', 90)}`]
     const comparison = await compareTexts(a + b, (b + a).replaceAll('-8', '-16'))
     assert.deepEqual(
       [comparison.verdict, comparison.options.primary],
-      ['equivalent', ['a.Run', 'b.Run']],
+      ['inconclusive', ['a.Run', 'b.Run']],
     )
-    assert.ok(has(comparison, 'different-machines'))
+    assert.ok(has(comparison, 'different-cores'))
   })
 
   test('shows a change in five rounded times among fifty benchmarks', async () => {
@@ -134,7 +154,7 @@ describe('a suite', () => {
   })
 })
 
-test('more allocations at the same time fail any-regression only', async () => {
+test('more allocations at the same time fail both gates', async () => {
   for (const [before, after] of [
     [4, 400],
     [0, 1],
@@ -146,7 +166,7 @@ test('more allocations at the same time fail any-regression only', async () => {
     )
     assert.deepEqual(
       [metrics[0]?.metric, decision?.exitCodes.regression, decision?.exitCodes['any-regression']],
-      ['value', 0, 99],
+      ['value', 99, 99],
     )
   }
 })
@@ -204,7 +224,7 @@ describe('two chosen series', () => {
     )
     assert.equal(
       outcome(await compareTexts(column('join_ms', 9), column('leave_ms', 5))),
-      'improvement attention',
+      'inconclusive attention',
     )
     assert.equal(
       outcome(await compareTexts(column('join_old_ms', 9), column('Join new (µs)', 5000))),
@@ -222,7 +242,11 @@ describe('two chosen series', () => {
       [of('x/json', 9) + merge, of('x/gob', 5) + merge, 'attention'],
       [of('x/json', 9), of('fork/json/v2', 5), 'good'],
     ] as const)
-      assert.equal(outcome(await compareTexts(base, candidate)), `improvement ${mark}`, candidate)
+      assert.equal(
+        outcome(await compareTexts(base, candidate)),
+        mark === 'good' ? 'improvement good' : 'inconclusive attention',
+        candidate,
+      )
   })
 
   test('are converted to one unit, or refused', async () => {
@@ -241,14 +265,14 @@ describe('a number at the end of a benchmark', () => {
   const named = (name: string, timeNs: number): string => go(name, timeNs).replaceAll('-8\t', '\t')
 
   test('that differs is named, and gets a ✓ only if the user paired the two', async () => {
-    for (const [one, other, exitCode] of [
-      ['A-1000', 'A-10', 3],
-      ['A-16', 'A-8', 0],
-      ['A', 'A-8', 0],
+    for (const [one, other] of [
+      ['A-1000', 'A-10'],
+      ['A-16', 'A-8'],
+      ['A', 'A-8'],
     ] as const) {
       const texts = [named(one, 90), named(other, 10)] as const
       const { decision } = await compareTexts(...texts)
-      assert.deepEqual([decision?.mark, decision?.exitCodes.inconclusive], ['attention', exitCode])
+      assert.deepEqual([decision?.mark, decision?.exitCodes.inconclusive], ['attention', 1])
       assert.match(decision?.sentence ?? '', new RegExp(`${one} .* ${other},`))
       assert.equal(outcome(await compareTexts(...texts, { name: 'A' })), 'improvement good')
     }
@@ -276,12 +300,15 @@ test('two different commands are both named, without their arguments', async () 
   }
 })
 
-test("a candidate's column without values gets no ✓, unlike one that was removed", async () => {
+test("a candidate's column that is empty or missing gets no ✓", async () => {
   const csv = (cell: string): string =>
     ['join_ms,leave_ms', ...around(9).map((one) => `${one},${cell}`)].join('\n')
   for (const cell of ['', '-', 'N/A', 'null'])
     assert.equal(outcome(await compareTexts(csv('5'), csv(cell))), 'inconclusive attention', cell)
-  assert.equal(outcome(await compareTexts(csv('5'), column('join_ms', 9))), 'equivalent good')
+  assert.equal(
+    outcome(await compareTexts(csv('5'), column('join_ms', 9))),
+    'inconclusive attention',
+  )
   assert.equal(outcome(await compareTexts(csv(''), csv(''))), 'equivalent good')
 })
 
@@ -294,7 +321,7 @@ describe('an unknown direction', () => {
       [outcome(fall), rise.decision?.exitCodes.regression],
       ['inconclusive attention', 99],
     )
-    assert.deepEqual([fall.decision?.answer, rise.decision?.answer], ['inconclusive', 'regression'])
+    assert.deepEqual([fall.decision?.answer, rise.decision?.answer], ['not-measured', 'regression'])
     assert.ok(has(fall, 'direction-unknown'))
     assert.match(
       `${fall.decision?.sentence} ${fall.decision?.details}`,
@@ -303,13 +330,25 @@ describe('an unknown direction', () => {
     assert.equal(outcome(await compareTexts(high, high)), 'equivalent good')
   })
 
-  test('lets the fall of a count pass every gate', async () => {
+  test('lets the fall of a count pass only if it is known to be a cost', async () => {
     for (const [header, mark] of [
       ['rounds', 'good'],
       ['messages', 'attention'],
     ] as const) {
       const { decision } = await compareTexts(column(header, 400), column(header, 300))
-      assert.deepEqual([decision?.mark, decision?.exitCodes.inconclusive], [mark, 0])
+      assert.deepEqual(
+        [decision?.mark, decision?.exitCodes.inconclusive],
+        [mark, mark === 'good' ? 0 : 1],
+      )
+    }
+  })
+
+  test('is that of bare numbers, unless their file is named after a cost', async () => {
+    for (const header of ['', 'value']) {
+      const texts = [column(header, 800), column(header, 400)] as const
+      assert.equal(outcome(await compareTexts(...texts)), 'inconclusive attention')
+      const named = await compareTexts(...texts, { pattern: 'rtt-1.txt' }, { pattern: 'rtt-2.txt' })
+      assert.equal(outcome(named), 'improvement good')
     }
   })
 
@@ -324,7 +363,7 @@ describe('an unknown direction', () => {
   test("of a benchmark's own measure is stated in Go's way", async () => {
     const [base, candidate] = [go('A', 10, '8 hits/op'), go('A', 10, '4 hits/op')]
     const open = await compareTexts(base, candidate)
-    assert.deepEqual([outcome(open), open.changes], ['equivalent attention', []])
+    assert.deepEqual([outcome(open), open.changes], ['inconclusive attention', []])
     const stated = await compareTexts(base, `Unit hits/op better=higher\n${candidate}`)
     assert.equal(stated.changes?.[0]?.verdict, 'regression')
   })

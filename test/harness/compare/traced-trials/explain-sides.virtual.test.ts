@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { PRESETS } from '../../../../agent/protocol/presets.ts'
-import {
-  explainSides,
-  lacksCause,
-} from '../../../../harness/compare/traced-trials/explain-sides.ts'
+import { explainSides } from '../../../../harness/compare/traced-trials/explain-sides.ts'
 import { Deadline } from '../../../../harness/measurements/experiment/deadline.ts'
 import { ownAgent } from '../../../../harness/subjects/own-agent.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
@@ -22,23 +19,18 @@ function buildOf(side) {
 }
 
 /** A member of each trial of `side` misbehaves. */
-function explained(folder, misconduct, side = 'candidate', deadlineMs = undefined, question = {}) {
+function explained(folder, misconduct, side = 'candidate', deadlineMs = undefined) {
   const sides = {
     folder,
     builds: { base: buildOf('base'), candidate: buildOf('candidate') },
     runOptions: shortRun(folder, { protocol: PRESETS.lan }),
     set: { seed: 1 },
-    ...question,
   }
   let members = 0
   const isChosen = ({ process }) => process.option('--side') === side && members++ % 4 === 1
   const context = { ...mockContext(), executor: undefined, isSerial: true }
   return play({ misconduct, isChosen }, () =>
-    explainSides(
-      sides,
-      { ...context, deadline: deadlineMs && new Deadline(deadlineMs) },
-      { tracingMs: 1000, profilingMs: 500 },
-    ),
+    explainSides(sides, { ...context, deadline: deadlineMs && new Deadline(deadlineMs) }),
   )
 }
 
@@ -79,18 +71,4 @@ test('a trial with an exit is left out, and its repeat does not wipe out the fai
   const [first, repeated] = [await explained(folder.path, 'exit'), await explained(folder.path)]
   assert.deepEqual([findingsIn(first), first.candidate.length], [['candidate exit'], 0])
   assert.deepEqual([findingsIn(repeated), repeated.candidate.length], [['candidate exit'], 2])
-})
-
-test('a check of memory alone reads no tool, and is completed on a resume', async () => {
-  await using folder = await temporaryFolder()
-  const read = ({ candidate }) => Object.keys(candidate[0][0])
-  const brief = await explained(folder.path, undefined, 'candidate', undefined, {
-    isMemoryOnly: true,
-  })
-  assert.deepEqual(
-    [read(brief), brief.warnings, await lacksCause(folder.path)],
-    [['memory'], [], true],
-  )
-  assert.ok(read(await explained(folder.path)).includes('messages'))
-  assert.equal(await lacksCause(folder.path), false)
 })

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import type { TrialMember } from '../../../../harness/compare/traced-trials/held-cluster.ts'
 import {
   chooseProfilers,
   StackTable,
 } from '../../../../harness/compare/traced-trials/instruments.ts'
-import type { TrialMember } from '../../../../harness/compare/traced-trials/steady-cluster.ts'
 
 test('Node members share a profiler that samples all of their processes', async () => {
   const members = [{ pid: process.pid }, { pid: process.pid }] as TrialMember[]

@@ -18,7 +18,7 @@ function savedForms(text: string): (string | Buffer)[] {
     `\ufeff${text}`,
     text.replaceAll('\n', '\r'),
     Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le'),
-    Buffer.from(text, 'utf16le').swap16(),
+    Buffer.from(`\ufeff${text}`, 'utf16le').swap16(),
   ]
 }
 
@@ -97,4 +97,12 @@ test('CSV guards formulas, leaves numbers alone and round-trips names', async ()
   ])
   const changes = ['=SUM(1,2)', "'=a", "''-a", "'a", '\ra', 'a\r\nb'].map(changeOf)
   assert.deepEqual(await readViews(viewsCsv(changes)), changes)
+})
+
+test('a capture from strace --color reads like a plain one', async () => {
+  const line =
+    '17154 \x1b[33mclose\x1b[0m(\x1b[35m3\x1b[0m) = \x1b[32m-1\x1b[0m \x1b[31mEBADF\x1b[0m (Bad file descriptor)\n'
+  const report = await readTrace(`${line}\x1b[0m`)
+  assert.equal(report.calls, 1)
+  assert.deepEqual(report, await readTrace('17154 close(3) = -1 EBADF (Bad file descriptor)\n'))
 })

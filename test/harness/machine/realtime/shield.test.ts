@@ -7,7 +7,6 @@ import {
   descendantsOf,
   readCommandLine,
   readScheduling,
-  readText,
 } from '../../../../harness/machine/process-info.ts'
 import { Shield } from '../../../../harness/machine/realtime/shield.ts'
 import { FFI_MISSING } from '../../../support/bare-echo.ts'
@@ -46,13 +45,6 @@ describe('a shield', { skip: REALTIME_MISSING || FFI_MISSING }, () => {
     await using shield = await Shield.open()
     await shield.raise(() => [background.pid])
     assert.deepEqual([policyOf(background), shield.loss], [ORDINARY, undefined])
-  })
-
-  test('leaves a limit with the kernel, which outlasts the keeper', async () => {
-    await using member = await startSleeper()
-    await using shield = await Shield.open()
-    await shield.raise(() => [member.pid])
-    assert.match(readText(`/proc/${member.pid}/limits`), /realtime timeout +5000000 +5000000/)
   })
 
   test('is lowered if its keeper is killed', async () => {

@@ -291,25 +291,3 @@ test('a failing arm takes its partners with it, unless they are independent', as
   assert.deepEqual(await lastIds(DUET), [undefined, undefined])
   assert.deepEqual(await lastIds({ ...DUET, areArmsIndependent: true }), [undefined, 'b3'])
 })
-
-test('a run among peers of an earlier release shares its group only with runs like it', async () => {
-  const peers = {
-    count: 1,
-    known: 1,
-    join: null,
-    updatesReceived: 0,
-    dropped: 0,
-    script: null,
-    samples: [],
-    changes: { joins: 0, leaves: 0, crashes: 0, pauses: 0, updates: 0 },
-  }
-  for (const [stored, attempts] of [
-    [{ a1: peers }, 'a1-2 b1'],
-    [{ a1: { ...peers, backlogS: 0 } }, 'b1'],
-    [{ a1: peers, b1: peers }, ''],
-  ]) {
-    await using folder = await temporaryFolder()
-    for (const [id, one] of Object.entries(stored)) await store(folder.path, id, { peers: one })
-    assert.equal((await run(folder.path, mockContext(), ['a1 b1'])).attempts, attempts)
-  }
-})

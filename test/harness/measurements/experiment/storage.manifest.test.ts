@@ -1,31 +1,26 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import {
   differences,
   hasSameScenarios,
   pinConditions,
-  storedRequest,
+  storedInvocation,
 } from '../../../../harness/measurements/experiment/storage.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
-/** Returns the number of warnings. */
-async function pin(folder: string, conditions = {}, owner?: object): Promise<number> {
-  let notes = 0
-  const context = { observer: { note: () => void notes++ }, owner }
-  await pinConditions(folder, { programs: {}, settings: {}, ...conditions }, context as never)
-  return notes
+function pin(folder: string, conditions = {}, owner?: object): Promise<void> {
+  return pinConditions(folder, { programs: {}, settings: {}, ...conditions }, { owner } as never)
 }
 
-test('only results without a manifest cause a warning, unless the experiment restarts', async () => {
-  const warnings: number[] = []
-  for (const isRestart of [false, true]) {
-    await using folder = await temporaryFolder()
-    mkdirSync(join(folder.path, 'run'))
-    warnings.push(await pin(folder.path, { isRestart }), await pin(folder.path))
-  }
-  assert.deepEqual(warnings, [1, 0, 0, 0])
+test('an experiment of another release can restart, but not go on', async () => {
+  await using folder = await temporaryFolder()
+  const manifest = { schemaVersion: 1, machine: {}, programs: {}, settings: {} }
+  writeFileSync(join(folder.path, 'experiment.json'), JSON.stringify(manifest))
+  await assert.rejects(pin(folder.path), /another release/)
+  await pin(folder.path, { isRestart: true })
+  assert.deepEqual(await storedInvocation(folder.path), { args: [], input: {} })
 })
 
 test('a program stays pinned when later calls add others', async () => {
@@ -40,13 +35,13 @@ test('a program stays pinned when later calls add others', async () => {
 test('the owner locks the folder, and its latest arguments and options are stored', async () => {
   await using folder = await temporaryFolder()
   const locked: string[] = []
-  assert.deepEqual(await storedRequest(folder.path), {})
+  assert.equal(await storedInvocation(folder.path), undefined)
   for (const blocks of [1, 2]) {
     const invocation = { args: ['a'], input: { blocks } }
     await pin(folder.path, {}, { invocation, lock: (path: string) => locked.push(path) })
   }
-  const { args, request } = await storedRequest(folder.path)
-  assert.deepEqual([args, request, locked], [['a'], { blocks: 2 }, [folder.path, folder.path]])
+  const { args, input } = await storedInvocation(folder.path)
+  assert.deepEqual([args, input, locked], [['a'], { blocks: 2 }, [folder.path, folder.path]])
 })
 
 test('scenarios count as unchanged until a pinned file is edited', async () => {

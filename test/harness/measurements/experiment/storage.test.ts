@@ -1,7 +1,7 @@
 /** Every kind of experiment, with a mock executor: interruption, resume, changed conditions and invalid runs. */
 
 import assert from 'node:assert/strict'
-import { appendFileSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, describe, test } from 'node:test'
 import { parseCheck } from '../../../../analysis/check/result.ts'
@@ -114,16 +114,13 @@ describe('experiments', () => {
         )
     })
 
-    test(`${name} stays on the virtual switch if an earlier release started it`, async () => {
+    test(`${name} is not resumed if another release started it`, async () => {
       await using folder = await temporaryFolder()
       await interrupt(kind, folder.path)
-      editManifest(folder.path, (text) => text.replace(/"forwarding": "auto",/, ''))
+      editManifest(folder.path, (text) => text.replace(/"release": "[^"]*",/, ''))
       const context = mockContext(usual)
-      await resume(kind, folder.path, { context })
-      assert.deepEqual(
-        new Set(context.measured().map(({ forwarding }) => forwarding)),
-        new Set(['switch']),
-      )
+      await assert.rejects(resume(kind, folder.path, { context }), /another release/)
+      assert.deepEqual(context.measured(), [])
     })
 
     test(`${name} cannot be resumed while it is running, and leaves no lock behind`, async () => {
@@ -161,19 +158,6 @@ describe('experiments', () => {
       assert.equal(context.measured().length, kind.trials + 2)
     })
   }
-
-  test('a comparison from a release without experiment.json resumes, with a warning', async () => {
-    await using folder = await temporaryFolder()
-    await interrupt(KINDS['compare'] as Kind, folder.path)
-    rmSync(globSync(join(folder.path, 'results/*/experiment.json'))[0] ?? '')
-    const context = mockContext(usual)
-    await resume(KINDS['compare'] as Kind, folder.path, { context })
-    assert.deepEqual(
-      context.measured().map(({ forwarding }) => forwarding),
-      ['switch'],
-    )
-    assert.match(context.notes.join(), /earlier release/)
-  })
 
   for (const [kind, perform, args, options] of [
     ['comparison', performCompare, ['main~1', 'main'], { blocks: 1 }],

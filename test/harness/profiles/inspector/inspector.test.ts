@@ -230,7 +230,7 @@ describe('the inspector backend', () => {
     assert.equal((await running.exited).code, 0)
   })
 
-  test('takes a listener for SIGUSR2 as a warning only in a member, if the memory is unreadable', async (t) => {
+  test('signals neither a named process nor a member that listens for SIGUSR2, if the memory is unreadable', async (t) => {
     const script = "setInterval(() => {}, 1000); process.on('SIGUSR2', () => {})"
     await using running = await startNode(script, [ON_ANY_PORT])
     const { pid } = running
@@ -245,9 +245,8 @@ describe('the inspector backend', () => {
       syncBuiltinESMExports()
     })
     await assert.rejects(InspectorSession.open({ pid, isOurs: true }, signal), NoInspectorError)
+    await assert.rejects(InspectorSession.open({ pid, isOurs: false }, signal), /cannot be read/)
     assert.equal(await listening(pid), 0)
-    await using _session = await InspectorSession.open({ pid, isOurs: false }, signal)
-    assert.equal(await listening(pid), 1)
   })
 
   test('has an option for any port that the workers of node:cluster accept', async () => {

@@ -1,7 +1,7 @@
 /** The warning about truncated stacks. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { parsePerfScript } from '../../../../analysis/index.ts'
+import { parsePerfScript } from '../../../../analysis/profiles/readers/perf-script.ts'
 import {
   cutStacksWarning,
   kernelNamesWarning,

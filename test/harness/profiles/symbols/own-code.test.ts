@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { parseFolded } from '../../../../analysis/index.ts'
+import { parseFolded } from '../../../../analysis/profiles/readers/folded.ts'
 import { distinctClosure } from '../../../../harness/profiles/symbols/binutils.ts'
 import {
   goRule,

@@ -1,7 +1,7 @@
 /** Faults that the user injects from the live page, on simulated members. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { configFrom } from '../../../../agent/index.ts'
+import { configFrom } from '../../../../agent/protocol/presets.ts'
 import { SimulatedCluster } from '../../../../harness/cluster/simulation/agent/simulated-cluster.ts'
 import { openLiveStage } from '../../../../harness/run/live/live-stage.ts'
 import { ManualFaults } from '../../../../harness/run/live/manual-faults.ts'

@@ -28,12 +28,12 @@ async function refusal(content: unknown): Promise<UserError> {
 }
 
 describe('a config file', () => {
-  test('sets options by their current or former flag names, and leaves the others unset', async () => {
+  test('sets options by their flag names, and leaves the others unset', async () => {
     const options = {
       duration: '90s',
       nodes: 7,
       'probe-interval': '50ms',
-      floor: false,
+      'bare-rtt': false,
       quiet: true,
     }
     const flags = await flagsOf({ options })

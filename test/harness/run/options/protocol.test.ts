@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { configProblems, PRESETS } from '../../../../agent/index.ts'
+import { PRESETS } from '../../../../agent/protocol/presets.ts'
+import { configProblems } from '../../../../agent/protocol/validate-config.ts'
 import { inFlagWords } from '../../../../harness/subjects/settings.ts'
 import { protocolFrom } from '../../../support/protocol-from.ts'
 

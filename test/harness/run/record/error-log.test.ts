@@ -1,10 +1,15 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
+import {
+  errorLinesOf,
+  loggedErrors,
+} from '../../../../analysis/judgement/failures/reported-failures.ts'
 import { isSameLogMessage } from '../../../../analysis/judgement/signatures/varying-names.ts'
 import { sustainedGrowth } from '../../../../analysis/metrics/resource-growth.ts'
 import { LogBudget } from '../../../../harness/cluster/members/log-budget.ts'
 import { ErrorLog } from '../../../../harness/run/record/error-log.ts'
+import { FLAWLESS } from '../../../support/flawed-runs.ts'
 
 function errorsIn(lines, source) {
   const log = new ErrorLog()
@@ -63,6 +68,16 @@ for (const [line, stdout, stderr] of [
   })
 }
 
+test('a line that is only worded like an error is mentioned, but is no failure', () => {
+  const errors = errorsIn(['probe ok, failed peers: none', '[ERR] probe failed'], 'stderr')
+  const record = { ...FLAWLESS, errors }
+  assert.deepEqual(
+    loggedErrors(record).map(({ example }) => example),
+    ['[ERR] probe failed'],
+  )
+  assert.equal(errorLinesOf(record).lines, 2)
+})
+
 test('secrets reach neither the example nor the signature', () => {
   const errors = errorsIn(['[ERROR] login failed: password=correctHorse'], 'stderr')
   assert.equal(errors.length, 1)
@@ -110,21 +125,12 @@ test('a level is not taken from the middle of a sentence, from a component, or f
   assert.deepEqual(levels('no ack', 'ERROR no ack'), [['error', 2]])
 })
 
-test("a header's time of day and thread do not split a message, which keeps the signatures of version 0.6.0", () => {
+test("a header's time of day and thread do not split a message", () => {
   const [error, ...others] = errorsIn(
     ['11:59AM ERR no ack', '12:00:01.000 [main] ERROR no ack'],
     'stdout',
   )
   assert.deepEqual([error.signature, error.count, others], ['no ack', 2, []])
-  assert.ok(error.formerSignatures.some((former) => former.endsWith('ERR no ack')))
-})
-
-test('a failed send of chitchat keeps the signature under which version 0.6.0 stored it', () => {
-  const line =
-    "[ERROR] swimbench: the library's call of sendto failed: Message too long (os error 90)"
-  assert.deepEqual(errorsIn([line], 'stderr')[0].formerSignatures, [
-    'chitchat: cannot send a datagram: Message too long (os error #)',
-  ])
 })
 
 for (const [kind, lineFor, signature] of [

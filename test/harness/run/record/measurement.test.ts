@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
-import type { AgentEvent } from '../../../../agent/index.ts'
-import type { ProbeCounts } from '../../../../analysis/index.ts'
+import type { AgentEvent } from '../../../../agent/contract.ts'
+import type { ProbeCounts } from '../../../../analysis/records/run-record.ts'
 import type { Measurement } from '../../../../harness/run/record/measurement.ts'
 import {
   A,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
-import type { AgentEvent } from '../../../../agent/index.ts'
+import type { AgentEvent } from '../../../../agent/contract.ts'
 import { SegmentJoin } from '../../../../harness/run/record/segment-join.ts'
 import { A, B } from '../../../support/measured-agents.ts'
 

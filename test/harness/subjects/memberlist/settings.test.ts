@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { configProblems, PRESETS } from '../../../../agent/index.ts'
+import { PRESETS } from '../../../../agent/protocol/presets.ts'
+import { configProblems } from '../../../../agent/protocol/validate-config.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
 import { configOverrides, configure } from '../../../../harness/subjects/memberlist/settings.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { PerfTraceParser } from '../../../../analysis/index.ts'
+import { PerfTraceParser } from '../../../../analysis/syscalls/readers/perf-trace/perf-trace-parser.ts'
 import { PerfTraceLines } from '../../../../harness/syscalls/tracers/perf-trace-lines.ts'
 import { namesOfCalls } from '../../../../harness/syscalls/tracers/syscall-names.ts'
 import { CollectedCalls } from '../../../support/collected-calls.ts'

@@ -4,7 +4,6 @@ import { describe, test } from 'node:test'
 import { gunzipSync } from 'node:zlib'
 import fc from 'fast-check'
 import { seededRandom } from '../../../../../agent/runtime/random.ts'
-import { Uncoloured } from '../../../../../analysis/readers/uncoloured.ts'
 import { StraceParser } from '../../../../../analysis/syscalls/readers/strace/strace-parser.ts'
 import type { LineCounts } from '../../../../../analysis/syscalls/readers/syscall.ts'
 import { accounted, parseStrace } from '../../../../support/parse-strace.ts'
@@ -280,7 +279,7 @@ describe('for arbitrary input,', () => {
         const whole = parseStrace(bytes)
         const breaks = bytes.filter((byte) => byte === 0x0a).length
         const lastLine = bytes.subarray(bytes.lastIndexOf(0x0a) + 1)
-        const isOpen = new Uncoloured().read(lastLine).length > 0
+        const isOpen = lastLine.length > 0
         assert.equal(whole.counts.lines, breaks + (isOpen ? 1 : 0))
         assert.equal(accounted(whole.counts), whole.counts.lines)
         assert.equal(whole.calls.length, whole.counts.calls)
@@ -288,13 +287,6 @@ describe('for arbitrary input,', () => {
       }),
       { numRuns: 300 },
     )
-  })
-
-  test('colour codes after the last line break are not a line', () => {
-    for (const end of ['\x1b', '\x1b[', '\x1b[0m']) {
-      assert.equal(parseStrace(end).counts.lines, 0)
-      assert.equal(parseStrace(`getpid() = 1\n${end}`).counts.lines, 1)
-    }
   })
 
   test('a line with many unclosed brackets takes no longer than other lines', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { configFrom } from '../../../../../agent/index.ts'
+import { configFrom } from '../../../../../agent/protocol/presets.ts'
 import type { ReceivedEvent } from '../../../../../harness/cluster/members/member-rows.ts'
 import { SimulatedCluster } from '../../../../../harness/cluster/simulation/agent/simulated-cluster.ts'
 import { untunedHeap, useMocks } from '../../../../support/mocks.ts'

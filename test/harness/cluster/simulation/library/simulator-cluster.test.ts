@@ -33,7 +33,6 @@ const simulator = {
   settings: () => ({}),
   isRepeatable: true,
   notes: [],
-  unsupported: ['bytesPerSecond'],
   memoryBytes: (nodes) => 1000 * nodes ** 2,
   warnings: ({ faults }) => (faults.some(({ kind }) => kind === 'loss') ? [APPROXIMATE] : []),
 } as Omit<LibrarySimulator, 'library'> as LibrarySimulator
@@ -161,16 +160,6 @@ test('an interrupted run keeps what was measured', async () => {
     { signal: stop.signal },
   )
   assert.deepEqual([outcome, durationS], ['interrupted', 3])
-})
-
-test('a condition that is not modelled is refused', async () => {
-  await assert.rejects(
-    recordOf(() => {}, { weather: { bytesPerSecond: 100 } }),
-    {
-      name: 'NotSimulatedError',
-      message: 'the toy simulator cannot model the condition bytesPerSecond',
-    },
-  )
 })
 
 test("a library's panic is an exit of its members, and not a failure of the scenario", async () => {

@@ -1,0 +1,40 @@
+/** Turns a tool's output into the text that the tool printed: decoded, without colours, and without the damage of pasting. */
+import stripAnsi from 'strip-ansi'
+import { StreamingTextDecoder } from '../records/text-decoding.ts'
+import { PASTE_HEAD_CHARS, type PasteOptions, repairFor } from './pasted-text.ts'
+
+/** A longer line, such as a whole JSON profile, is passed on in pieces. */
+const PIECE_CHARS = 2 ** 20
+
+/** Passes on whole lines, so that the result does not depend on the chunk sizes. */
+export class PlainText {
+  readonly #decoder = new StreamingTextDecoder()
+  readonly #options: PasteOptions
+  #repair: ((text: string) => string) | undefined
+  #pending = ''
+
+  constructor(options: PasteOptions = {}) {
+    this.#options = options
+  }
+
+  push(chunk: Uint8Array): string {
+    this.#pending += this.#decoder.push(chunk)
+    const { length } = this.#pending
+    if (this.#repair === undefined && length < PASTE_HEAD_CHARS) return ''
+    const lineStart = this.#pending.lastIndexOf('\n') + 1
+    return this.#take(length - lineStart > PIECE_CHARS ? length : lineStart)
+  }
+
+  end(): string {
+    this.#pending += this.#decoder.end()
+    return this.#take(this.#pending.length)
+  }
+
+  #take(length: number): string {
+    this.#repair ??= repairFor(stripAnsi(this.#pending.slice(0, PASTE_HEAD_CHARS)), this.#options)
+    const text = this.#pending.slice(0, length)
+    this.#pending = this.#pending.slice(length)
+    // A search for one character is many times faster than the pattern.
+    return this.#repair(text.includes('\x1b') ? stripAnsi(text) : text)
+  }
+}

@@ -1,0 +1,75 @@
+/** Reads what manifests require. */
+import { isDeepStrictEqual } from 'node:util'
+import { jsonObject } from '../../machine/json-object.ts'
+import { isTable, parseToml, tableOf } from '../libraries/cargo-manifest.ts'
+
+/** For each package, the distinct constraints on its version, sorted. */
+export type Requirements = Readonly<Record<string, readonly string[]>>
+
+const REQUIREMENT_TABLE = /[dD]ependenc|^(?:sources|requires-python)$/
+/** These can replace any package, also one that the manifest does not name. They count as one requirement. */
+const OVERRIDE_TABLE = /^(?:patch|replace|overrides|resolutions)$/
+const OVERRIDES = 'all overrides'
+/** The keys of a dependency that leave its version open. */
+const USAGE = /^(?:features|default[-_]features|optional|workspace)$/
+
+/** `manifests` has their texts by their paths. A manifest that is a program counts as one requirement. */
+export function requirementsIn(manifests: Readonly<Record<string, string>>): Requirements {
+  const found = Object.entries(manifests).flatMap(([path, text]): [string, unknown][] => {
+    if (path.endsWith('.json')) return entriesIn(jsonObject(text))
+    return path.endsWith('.toml') ? entriesIn(parseToml(text)) : [[path, text.trim()]]
+  })
+  const constraints = new Map<string, Set<string>>()
+  for (const [name, constraint] of found)
+    constraints.set(
+      name,
+      (constraints.get(name) ?? new Set<string>()).add(JSON.stringify(constraint)),
+    )
+  return Object.fromEntries([...constraints].map(([name, all]) => [name, [...all].sort()]).sort())
+}
+
+/** What a manifest of Python, Ruby or PHP requires, as text without its order, its comments and the project's own version. */
+export function packagesIn(path: string, text: string): string {
+  if (/\.(?:toml|json)$/.test(path))
+    return JSON.stringify(text ? requirementsIn({ [path]: text }) : {})
+  const lines = text.split('\n').map((line) => line.replace(/(?:^|\s)#.*/, '').trim())
+  const isCode = /setup\.\w+$|\.gemspec$/.test(path)
+  const isRequirement = (line: string): boolean =>
+    /require[sm]|dependency|[<>=~]=|^['"]?[\w.-]+['"]?,?$/.test(line)
+  return lines
+    .filter((line) => line !== '' && (!isCode || isRequirement(line)))
+    .sort()
+    .join('\n')
+}
+
+function entriesIn(value: unknown): [string, unknown][] {
+  return Object.entries(tableOf(value)).flatMap(([key, child]): [string, unknown][] => {
+    if (OVERRIDE_TABLE.test(key)) return [[OVERRIDES, child]]
+    if (!REQUIREMENT_TABLE.test(key)) return entriesIn(child)
+    return isTable(child) ? Object.entries(child).flatMap(constraintsOf) : [[key, child]]
+  })
+}
+
+function constraintsOf([name, value]: [string, unknown]): [string, unknown][] {
+  if (!isTable(value)) return [[name, value]]
+  const fields = Object.entries(value).filter(([key]) => !USAGE.test(key))
+  const real = typeof value['package'] === 'string' ? value['package'] : name
+  return fields.flatMap(([key, field]): [string, unknown][] =>
+    key === 'version' ? [[real, field]] : [[real, [key, field]]],
+  )
+}
+
+/** Whether a side that requires `other` gets a newly resolved version of a package that `wanted` has too. */
+export function wouldResolveAgain(
+  manifest: string,
+  wanted: Requirements,
+  other: Requirements,
+): boolean {
+  // Go's versions follow from its manifest alone.
+  if (manifest === 'go.mod') return false
+  // The other manifests are not read package by package.
+  if (manifest !== 'Cargo.toml' && manifest !== 'package.json')
+    return !isDeepStrictEqual(wanted, other)
+  const common = Object.keys(wanted).filter((name) => name in other)
+  return [...common, OVERRIDES].some((name) => !isDeepStrictEqual(wanted[name], other[name]))
+}

@@ -1,0 +1,241 @@
+/**
+ * Collects system calls, profiles, messages and memory from the clusters of a comparison. A timed round lends its clusters after its
+ * window, so no tool affects a timing, and no cluster starts for a tool. `untimed-round.ts` supplies them where that is impossible.
+ */
+import { mean, median } from 'simple-statistics'
+import type {
+  Explanation,
+  MemberTrial,
+  TracedProbes,
+  UntimedTrial,
+} from '../../../analysis/records/explanation.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
+import { messageOf, UserError } from '../../machine/errors.ts'
+import { pidsOfTree } from '../../machine/process-tree.ts'
+import { onAbort } from '../../machine/wait.ts'
+import { SIDES, type SideName } from '../../measurements/side-names.ts'
+import { runtimeOf } from '../../profiles/process-runtime.ts'
+import { CpuMeter } from '../../profiles/sampling-plan.ts'
+import type { Partner } from '../../run/rendezvous.ts'
+import type { OpenWindow } from '../../run/run-options.ts'
+import type { BlockTrial, Sides } from '../blocks/block-trials.ts'
+import { heldCluster } from './held-cluster.ts'
+import { StackTable } from './instruments.ts'
+import { MemoryWatch } from './memory-watch.ts'
+import { notComparedWarning, type Question, readClusters } from './read-clusters.ts'
+
+/** A cluster from the opening of its window. */
+export type Lent = {
+  readonly trial: BlockTrial
+  readonly window: OpenWindow
+  readonly memory: MemoryWatch
+  readonly meter: CpuMeter
+}
+
+export const TRACING_ACTIVITY = 'Tracing and profiling both sides'
+export const ALL_INSTRUMENTS = 'functions, system calls, messages and memory growth'
+/** A change counts only if it repeats in independent clusters. */
+export const BLOCKS_NEEDED = 2
+/** More members would overload the machine, but each tool gets the blocks that it needs. */
+const MEMBERS_PER_TOOL_MAX = 32
+/** The longest time for one group of clusters, and for its tools to stop after that. */
+const READING_MS = { max: 120_000, grace: 5000 }
+/** The tools might have found a regression, so this denies the ✓. */
+export const CUT_SHORT: Finding = {
+  code: 'out-of-time',
+  message: 'the time was up before both sides had been traced and profiled',
+  advice: 'Continue with --resume latest.',
+}
+
+export class Tracing implements Disposable {
+  readonly warnings: Finding[] = []
+  /** How the timed clusters behaved under the tools. */
+  readonly trials: UntimedTrial[] = []
+  /** That of the first clusters, because all must be read in the same way. */
+  question: Question | undefined
+  /** Go's usual heap grows whether or not it leaks, so its memory is read in clusters with a small one. */
+  needsSmallHeaps = false
+  isReading = false
+  spentMs = 0
+  readonly #sides: Pick<Sides, 'builds'>
+  readonly #note: (text: string) => void
+  readonly #table: StackTable
+  readonly #clusters: Record<SideName, MemberTrial[][]> = { base: [], candidate: [] }
+  readonly #traced = { base: 0, candidate: 0 }
+  readonly #probes: Record<SideName, TracedProbes[]> = { base: [], candidate: [] }
+  readonly #groups = new Map<object, { readonly lent: Lent[]; reading?: Promise<void> }>()
+  readonly #watches = new DisposableStack()
+  /** It is measured once, so that all clusters are profiled at the same frequency. */
+  #cores: number | undefined
+  #hasFailed = false
+
+  constructor(sides: Pick<Sides, 'builds'>, note: (text: string) => void) {
+    this.#sides = sides
+    this.#note = note
+    this.#table = new StackTable(SIDES.map((side) => sides.builds[side].program.name))
+  }
+
+  get needsClusters(): boolean {
+    return !this.#hasFailed && SIDES.some((side) => this.#traced[side] < BLOCKS_NEEDED)
+  }
+
+  open(trial: BlockTrial, window: OpenWindow): Lent {
+    const memory = this.#watches.use(new MemoryWatch(trial.arm, window))
+    return {
+      trial,
+      window,
+      memory,
+      meter: new CpuMeter(window.members.cluster.pids.flatMap(pidsOfTree)),
+    }
+  }
+
+  /** Resolves when the cluster is no longer needed. Those of one rendezvous share the tools, because perf's buffers are limited. */
+  async read(
+    lent: Lent,
+    partner: Partner | undefined,
+    ask: (all: readonly Lent[]) => Question,
+  ): Promise<void> {
+    const group = getOrInsert(this.#groups, partner?.neighbourhood ?? lent, () => ({ lent: [] }))
+    group.lent.push(lent)
+    await partner?.meet('held')
+    group.reading ??= this.#readGroup(group.lent, ask(group.lent))
+    await group.reading
+  }
+
+  /** For clusters that serve no other instrument. */
+  async keepMemory(watches: readonly MemoryWatch[], signal: AbortSignal): Promise<void> {
+    await MemoryWatch.settle(watches, signal)
+    for (const { side, series } of watches.filter((one) => one.isComplete && !signal.aborted))
+      this.#clusters[side].push(series.map((memory) => ({ memory })))
+    this.needsSmallHeaps &&= !SIDES.every((side) => this.#countWithMemory(side) >= BLOCKS_NEEDED)
+  }
+
+  /** For clusters whose round is set aside, because they ran under the wrong conditions. */
+  forget(): void {
+    for (const side of SIDES) {
+      this.#clusters[side] = []
+      this.#probes[side] = []
+      this.#traced[side] = 0
+    }
+    this.warnings.length = 0
+    this.trials.length = 0
+    this.question = undefined
+    this.#cores = undefined
+    this.#hasFailed = false
+  }
+
+  explanation(): Explanation {
+    const { base, candidate } = this.#probes
+    const probes = { base: pooled(base), candidate: pooled(candidate) }
+    const typicalProbes = { base: probes.base.ordinary, candidate: probes.candidate.ordinary }
+    const hasProbes = base.length > 0 && candidate.length > 0
+    return {
+      schemaVersion: 1,
+      ...this.#clusters,
+      ...(hasProbes && (this.question?.tail ? { probes } : { typicalProbes })),
+      frames: this.#table.frames,
+      stacks: this.#table.stacks,
+      warnings: [...new Map(this.warnings.map((one) => [one.message, one])).values()],
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#watches.dispose()
+  }
+
+  #countWithMemory(side: SideName): number {
+    return this.#clusters[side].filter(([member]) => member?.memory).length
+  }
+
+  /** A tool that fails or hangs costs only the explanation. */
+  async #readGroup(group: readonly Lent[], question: Question): Promise<void> {
+    const startedAtMs = performance.now()
+    const stopped = AbortSignal.any(group.map(({ window }) => window.signal))
+    const signal = AbortSignal.any([stopped, AbortSignal.timeout(READING_MS.max)])
+    this.question ??= question
+    this.isReading = true
+    try {
+      const overdue = Promise.withResolvers<void>()
+      // A busy network may never answer a request, which no signal ends.
+      const giveUp = (): unknown => setTimeout(overdue.reject, READING_MS.grace).unref()
+      using _abort = onAbort(signal, giveUp)
+      await Promise.race([this.#readBlocks(blocksOf(group), signal), overdue.promise])
+    } catch (error) {
+      if (stopped.aborted) return
+      const advice = error instanceof UserError ? error.suggestion : undefined
+      const reason = `the untimed trials failed: ${messageOf(error)}`
+      this.warnings.push(
+        signal.aborted ? CUT_SHORT : notComparedWarning(ALL_INSTRUMENTS, reason, advice ?? null),
+      )
+      this.#hasFailed = true
+    } finally {
+      for (const { memory } of group) memory[Symbol.dispose]()
+      this.isReading = false
+      this.spentMs += performance.now() - startedAtMs
+    }
+  }
+
+  async #readBlocks(blocks: readonly Lent[][], signal: AbortSignal): Promise<void> {
+    const [profiled, counted] = shareOut(blocks)
+    const used = [...new Set([...profiled, ...counted])]
+    if (used.length === 0) return
+    const clusters = await Promise.all(used.map(({ window }) => heldCluster(window.members)))
+    const toProfile = clusters.slice(0, profiled.length)
+    const toCount = counted === profiled ? toProfile : clusters.slice(profiled.length)
+    const { tail } = this.question ?? {}
+    const isGo = clusters.some(({ members }) => members.some(({ pid }) => runtimeOf(pid) === 'go'))
+    this.needsSmallHeaps ||= isGo && this.#countWithMemory('base') < BLOCKS_NEEDED
+    this.#cores ??= mean(used.map(({ meter }) => meter.cores ?? 0))
+    const rates = used.map(({ window }) => window.glimpse().samplesPerS)
+    const session = {
+      ...this.question,
+      programs: SIDES.map((side) => this.#sides.builds[side].program),
+      table: this.#table,
+      warnings: this.warnings,
+      cores: this.#cores,
+      probesPerS: median(rates) * Math.max(BLOCKS_NEEDED, profiled.length / SIDES.length),
+      note: this.#note,
+      signal,
+    }
+    const { tools, probes } = await readClusters(session, toProfile, toCount)
+    const watches = isGo || tail ? [] : counted.map(({ memory }) => memory)
+    await MemoryWatch.settle(watches, signal)
+    signal.throwIfAborted()
+    const broken = used.filter(({ window }) => window.members.conduct().exits?.length)
+    used.forEach(({ trial: { block, arm }, memory }, at) => {
+      if (broken.some(({ trial }) => trial.block === block)) return
+      const members = (clusters[at]?.members ?? []).map((member, index): MemberTrial => {
+        const series = watches.includes(memory) && memory.series[index]
+        return Object.assign({}, series && { memory: series }, ...tools.map((one) => one(member)))
+      })
+      this.#clusters[arm].push(members)
+      if (at < profiled.length) this.#traced[arm]++
+      if (probes?.[at]) this.#probes[arm].push(probes[at])
+    })
+  }
+}
+
+/** Where sides take turns, a block has one cluster. Otherwise a block that has lost one is left out. */
+function blocksOf(group: readonly Lent[]): Lent[][] {
+  const ordered = group.toSorted((one, other) => one.trial.block - other.trial.block)
+  const blocks = [...Map.groupBy(ordered, ({ trial }) => trial.block).values()]
+  return group.length === 1 ? blocks : blocks.filter(({ length }) => length === SIDES.length)
+}
+
+/** The clusters to profile, and those whose system calls and memory are read. They are the same, if there are too few to divide. */
+function shareOut(blocks: readonly Lent[][]): [Lent[], Lent[]] {
+  const members = SIDES.length * (blocks[0]?.[0]?.trial.options.nodes ?? 1)
+  const each = Math.max(BLOCKS_NEEDED, Math.min(blocks.length / 2, MEMBERS_PER_TOOL_MAX / members))
+  const count = Math.floor(each)
+  const profiled = blocks.slice(0, count).flat()
+  return [profiled, blocks.length < 2 * count ? profiled : blocks.slice(count, 2 * count).flat()]
+}
+
+function pooled(clusters: readonly TracedProbes[]): TracedProbes {
+  return {
+    count: clusters.reduce((total, { count }) => total + count, 0),
+    slow: clusters.flatMap(({ slow }) => slow),
+    ordinary: clusters.flatMap(({ ordinary }) => ordinary),
+  }
+}

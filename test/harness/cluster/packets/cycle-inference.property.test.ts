@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { gradesOf, randomCluster } from '../../../support/random-clusters.ts'
+
+/**
+ * Lost requests that cross (199, 643), gossip that counts as the requests do (233, 598, 710), third steps (243, 727),
+ * a counter’s high byte that resembles a type (1299), and gossip in phase with the requests (1203, 1243).
+ */
+const HARD_SEEDS = [199, 233, 243, 598, 643, 710, 727, 1203, 1243, 1299]
+const SEEDS = [...Array.from({ length: 40 }, (_, at) => at + 1), ...HARD_SEEDS]
+
+test('the RTT and the loss of random clusters are right or absent, and mostly right', () => {
+  const graded = SEEDS.map(randomCluster).map((cluster) => ({ cluster, ...gradesOf(cluster) }))
+  assert.deepEqual(
+    graded.filter(({ rtt, loss }) => rtt === 'wrong' || loss === 'wrong'),
+    [],
+  )
+  const shares = (['rtt', 'loss'] as const).map(
+    (figure) => graded.filter((one) => one[figure] === 'right').length / SEEDS.length,
+  )
+  assert.ok(
+    shares.every((share) => share >= 0.7),
+    `only ${shares} are right`,
+  )
+})

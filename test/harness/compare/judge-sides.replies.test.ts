@@ -1,0 +1,164 @@
+/** From the outcomes of made-up runs to the answer of a run and of a comparison. */
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { unjudgedRequests } from '../../../analysis/compare/judgement/replies.ts'
+import { withDecision } from '../../../analysis/compare/report/comparison-verdict.ts'
+import { countFailures } from '../../../analysis/judgement/failures/run-failures.ts'
+import { heldExchange } from '../../../analysis/judgement/findings/held-exchange.ts'
+import { decideRun } from '../../../analysis/run/report/run-verdict.ts'
+import { seededRandom } from '../../../analysis/statistics/seeded-random.ts'
+import { judgeComparison } from '../../../harness/compare/judge-sides.ts'
+import { measuredSides } from '../../../harness/compare/sides.ts'
+import { sampleRun } from '../../support/sample-run.ts'
+import { times } from '../../support/thresholds.ts'
+
+const { record: SAMPLE } = sampleRun({ agents: 2, durationS: 2 })
+const BLOCKS = 8
+const CRITERIA = { margin: 0.05, normalizeBy: 'none' }
+const NONE = countFailures(times(BLOCKS, () => null))
+const SET = {
+  id: 'xId',
+  seed: 1,
+  planned: BLOCKS,
+  sequential: { looks: [BLOCKS] },
+  folder: '/nonexistent/xId',
+  base: { name: 'a', checkout: 'a', commit: null },
+  candidate: { name: 'b', checkout: 'b', commit: null },
+  options: { isSized: true, scenario: 'steady' },
+  criteria: CRITERIA,
+  failures: { base: NONE, candidate: NONE },
+  stopped: 'decided',
+}
+
+const PING = { transport: 'udp', requestBytes: 11, replyBytes: 10, count: 100, p50: 1e-3 }
+const SYNC = { ...PING, requestBytes: 900, replyBytes: 900, count: 12 }
+const ACK = { type: { request: 'ping', words: ['ack'] }, name: 'ack', bytes: 10 }
+const REFUSAL = { type: { request: 'ping', words: ['error'] }, name: 'error', bytes: 12 }
+const HTTP_500 = { ...ACK, status: 'HTTP 500' }
+const UNTIMED = { rtt: null, requestKinds: undefined, rttWithheld: 'the pings could not be paired' }
+const HEARTBEATS = {
+  ...UNTIMED,
+  outcomes: undefined,
+  rttWithheld: 'requests cannot be told apart from one-way gossip or heartbeats',
+}
+
+/** Of 100 requests, `lost` get no reply, `others` get `other`, and the rest `reply`. */
+function run({
+  time = 1,
+  lost = 0,
+  reply = ACK,
+  other = ACK,
+  others = 0,
+  counts = {},
+  ...more
+} = {}) {
+  const replies = [
+    { ...reply, count: 100 - lost - others },
+    { ...other, count: others },
+  ].filter(({ count }) => count > 0)
+  return {
+    ...SAMPLE,
+    warnings: [],
+    probes: { ...SAMPLE.probes, sent: null, timedOut: null },
+    rtt: { ...SAMPLE.rtt, count: 800, tail: undefined, p50: 1e-3 * time, p99: 1e-2 },
+    traffic: { packetsPerMemberPerSecond: 10, bytesPerMemberPerSecond: 100 },
+    requestKinds: [{ ...PING, replyBytes: reply.bytes, p50: 1e-3 * time }],
+    outcomes: { replies, unanswered: lost, unread: 0, ...counts },
+    ...more,
+  }
+}
+
+async function decisionOn(candidate: object, base = {}) {
+  const blocks = times(BLOCKS, (at) => ({
+    block: at + 1,
+    first: at % 2 ? 'base' : 'candidate',
+    problems: [],
+    base: run(base),
+    candidate: run({ ...base, ...candidate }),
+  }))
+  const options = { ...CRITERIA, seed: 1, resultsDir: 'results' }
+  return withDecision(await judgeComparison(measuredSides({ ...SET, blocks }), options)).decision
+}
+
+const QUIC = {
+  outcomes: undefined,
+  warnings: [{ code: 'probe-unproven', message: 'only QUIC answers', advice: null }],
+}
+const ENCRYPTED = { counts: { isEncrypted: true } }
+const TWO_KINDS = { requestKinds: [PING, SYNC], unpairedShare: 0 }
+
+// biome-ignore format: one case per line
+const COMPARISONS = [
+  ['a faster ack', { time: 0.5 }, {}, 'improvement', /faster/],
+  ['a longer ack', { reply: { ...ACK, type: { request: 'ping', words: ['ack', 'load'] }, bytes: 40 } }, {}, 'no-regression', /RTT/],
+  ['a new wire format', { reply: { type: { request: 'p', words: ['a'] }, bytes: 8 } }, {}, 'no-regression', /RTT/],
+  ['a loss that the base has too', {}, { lost: 5 }, 'no-regression', /RTT/],
+  ['a loss of 10 %', { lost: 10, time: 0.5 }, {}, 'regression', /answers 90.* the base 100/],
+  ['an error status', { reply: HTTP_500, time: 0.1 }, {}, 'regression', /HTTP 500/],
+  ['an error status for some', { other: HTTP_500, others: 10 }, {}, 'regression', /HTTP 500/],
+  ['no reply to named pings', { lost: 100, ...UNTIMED }, {}, 'regression', /answers 0/],
+  ['no reply to unnamed pings', HEARTBEATS, {}, 'regression', /answers 0/],
+  ['another type of reply', { reply: REFUSAL, time: 0.1 }, {}, 'not-measured', /“ack”.*“error”/],
+  ['another type for some', { other: REFUSAL, others: 10 }, {}, 'not-measured', /“ack”.*“error”/],
+  ['errors on both sides', {}, { reply: HTTP_500 }, 'not-measured', /HTTP 500/],
+  ['requests without an RTT on both sides', {}, { lost: 100, ...UNTIMED }, 'not-measured', /./],
+  ['a quick encrypted reply of another size', { reply: { ...ACK, bytes: 30 }, time: 0.1 }, ENCRYPTED, 'not-measured', /30 B instead of 10 B/],
+  ['a longer encrypted reply', { reply: { ...ACK, bytes: 30 } }, ENCRYPTED, 'no-regression', /RTT/],
+  ['another timed request', { requestKinds: [SYNC, PING] }, TWO_KINDS, 'not-measured', /11 B.*900 B/],
+  ['a rarer request without replies', { requestKinds: [PING], unpairedShare: 0.05 }, TWO_KINDS, 'not-measured', /900 B/],
+  ['a rarer request that is no longer sent', { requestKinds: [PING] }, TWO_KINDS, 'no-regression', /RTT/],
+  ['heartbeats', {}, HEARTBEATS, 'inconclusive', /in place of the RTT/],
+  ['a faster transport', { time: 0.5 }, QUIC, 'inconclusive', /in place of the RTT/],
+]
+
+for (const [name, candidate, base, expected, says] of COMPARISONS)
+  test(`the answer to ${name} is ${expected}`, async () => {
+    const { answer, sentence } = await decisionOn(candidate, base)
+    assert.equal(answer, expected, sentence)
+    assert.match(sentence, says)
+  })
+
+test('another type of reply is a finding, which a bisection also reports', () => {
+  const runs = {
+    base: times(BLOCKS, () => run()),
+    candidate: times(BLOCKS, () => run({ reply: REFUSAL })),
+  }
+  assert.equal(unjudgedRequests(runs)[0].code, 'requests-unjudged')
+})
+
+test('a new wire format is the same request, also in runs of several lengths', () => {
+  const side = (bytes: number) =>
+    [2, 2, 2, 6, 6].map((durationS) => {
+      const kind = { ...PING, requestBytes: bytes, replyBytes: bytes, count: 50 * durationS }
+      return run({ durationS, requestKinds: [kind] })
+    })
+  assert.deepEqual(unjudgedRequests({ base: side(80), candidate: side(8) }), [])
+})
+
+test('equal sides that lose requests in bursts are hardly ever called worse', () => {
+  const random = seededRandom(1)
+  const side = () =>
+    times(BLOCKS, () => run({ lost: random() < 0.2 ? Math.ceil(30 * random()) : 0 }))
+  const states = times(200, () => heldExchange({ base: side(), candidate: side() }).state)
+  assert.ok(states.filter((state) => state === 'fewer').length <= 1)
+})
+
+test('a run gets no ✓ for lost, refused or untimed requests, unlike for heartbeats', () => {
+  const markOf = (outcome: object) => decideRun(run(outcome)).mark
+  const broken = [
+    { lost: 3 },
+    { reply: HTTP_500 },
+    { lost: 100, ...UNTIMED },
+    { counts: { unread: 60 } },
+  ]
+  assert.deepEqual(broken.map(markOf), Array(4).fill('attention'))
+  assert.deepEqual([{}, HEARTBEATS, { counts: { unread: 3 } }].map(markOf), Array(3).fill('good'))
+})
+
+test('a run says that every probe was answered only if none is unaccounted for', () => {
+  const probes = { ...SAMPLE.probes, sent: 100, timedOut: 0 }
+  const claims = [{ probes }, { probes, counts: { unread: 1 } }, {}].map((one) =>
+    /answered/.test(decideRun(run(one)).sentence),
+  )
+  assert.deepEqual(claims, [true, false, false])
+})
