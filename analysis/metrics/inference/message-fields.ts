@@ -138,7 +138,7 @@ export function typeFields(messages: readonly Message[], fields: readonly Field[
   consider(similarSize(messages))
   consider(({ bytes }) => bytes)
   // A ping and its pong may differ only in who opened their connection.
-  if (byDivision.size === 0) consider(({ transfer }) => Number(transfer.isFromServer))
+  consider(({ transfer }) => Number(transfer.isFromServer))
   return [...byDivision.values()]
 }
 
