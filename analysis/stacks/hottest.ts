@@ -3,7 +3,6 @@
  * its callees. A recursive function is counted once per stack. Idle time is always excluded.
  */
 
-import { sum } from 'simple-statistics'
 import { LAYER_NAMES, type Layer } from '../records/layer-names.ts'
 import {
   busyPart,
@@ -171,4 +170,9 @@ function outermostNodes(tree: StackTree, groups: readonly number[]): boolean[] {
     for (const child of children[node] ?? []) next.push(child)
   }
   return outermost
+}
+
+/** The flame graph's page includes this file, and must load no package. */
+function sum(values: readonly number[]): number {
+  return values.reduce((all, value) => all + value, 0)
 }

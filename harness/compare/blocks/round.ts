@@ -106,10 +106,11 @@ export async function measureRound(
         shortages.accepts(attempt.record) ? ['short-of-cpu'] : [],
       ),
     ...(!isParallel(runOptions) && { status: (running) => statusOf(running, watch, tracing) }),
-    observe(trial, { name, partner }) {
+    observe(trial, turn) {
       const { arm: side, block } = trial
+      const { name, partner } = turn
       return {
-        ...traced?.observerOf(trial, { name, partner }),
+        ...traced?.observerOf(trial, turn),
         ...(overlaps && { probed: (probes) => void probed.set(name, { side, block, probes }) }),
         ...(goal && {
           timing: (window) => watch.time({ trial, window }, partner?.neighbourhood ?? window, goal),

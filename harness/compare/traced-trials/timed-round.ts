@@ -5,11 +5,10 @@ import { LARGE_CHANGE } from '../../../analysis/compare/metrics/sequential.ts'
 import { MARGINS } from '../../../analysis/judgement/margins.ts'
 import { pairedEffect } from '../../../analysis/statistics/effect.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
-import type { Context } from '../../measurements/experiment/engine.ts'
-import type { Turn } from '../../measurements/experiment/scheduler.ts'
+import type { Context, Plan } from '../../measurements/experiment/engine.ts'
 import { SIDES } from '../../measurements/side-names.ts'
 import { runtimeOf } from '../../profiles/process-runtime.ts'
-import type { RunObserver, StartedMembers } from '../../run/run-options.ts'
+import type { StartedMembers } from '../../run/run-options.ts'
 import type { BlockTrial } from '../blocks/block-trials.ts'
 import type { RoundWatch } from '../blocks/window.ts'
 import { type Launches, openLaunches } from './launches.ts'
@@ -22,7 +21,7 @@ export type TracedRound = AsyncDisposable & {
   readonly launches: Launches
   /** Takes a cluster whose members listen, or nothing when a run has ended. */
   watch(members?: StartedMembers): void
-  observerOf(trial: BlockTrial, turn: Pick<Turn<unknown>, 'name' | 'partner'>): Partial<RunObserver>
+  readonly observerOf: NonNullable<Plan<BlockTrial>['observe']>
 }
 
 /** Once so many clusters have been admitted, the members are light enough for Go's further ones to idle beside them. */
