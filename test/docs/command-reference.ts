@@ -3,20 +3,34 @@ import type { Command } from '@oclif/core'
 import { configFrom } from '../../agent/protocol/presets.ts'
 import { SETTING_FLAGS } from '../../harness/subjects/settings.ts'
 import { loadCommands } from '../support/command-surface.ts'
-import { generatedPage } from './markdown.ts'
+import { code, generatedPage } from './markdown.ts'
 
-const INTRODUCTION = `\`swimbench COMMAND -h\` shows examples and the main flags, and \`--help\` adds every detail. [Shared flags](#shared-flags) are
-described once, at the end, and \`--help\` says which of them a command takes. See also the [exit codes](../concepts/verdicts.md#exit-codes).
-Without a subject, a command takes \`swimbench.adapter.ts\`, the program of the last \`run\` in this folder, or else the built-in agent.`
+const INTRODUCTION = `\`swimbench COMMAND --help\` adds examples and details, and says which of the [shared flags](#shared-flags) a command takes. See also the [exit codes](../concepts/verdicts.md#exit-codes).
 
-/** The introduction says this once. */
-const DEFAULT_SUBJECT = / Default: swimbench\.adapter\.ts, .*built-in agent\.$/
+A \`SUBJECT\` is a [built-in name](implementations.md) with an optional \`@VERSION\`, a [quoted command](adapters.md#a-quoted-command), an adapter file, or a folder with
+\`swimbench.adapter.ts\` or a library's checkout. The default is \`swimbench.adapter.ts\`, the program of the last \`run\` in this folder, or else the built-in agent.
+\`flamegraph\`, \`perf-stat\` and \`trace-syscalls\` also take [a running process or a saved file](profilers.md#choosing-the-process).`
+
+/** The subjects of these commands differ from what the introduction says. */
+const WITH_OWN_SUBJECTS = ['doctor', 'field', 'simulate']
+
+/** Groups of flags that another page describes. */
+const DESCRIBED_IN = { guarantee: 'checks.md#guarantees', hosts: 'hosts.md' }
 
 /** A longer list of choices has a page of its own. */
 const CHOICES_MAX = 8
 
 /** No other page describes these commands, so their sections have the description too. */
-const WITHOUT_GUIDE = ['bare-rtt', 'cluster', 'overhead']
+const WITHOUT_GUIDE = ['overhead']
+
+/** Commands word these flags differently, but they do the same in each. */
+const ALIKE = {
+  html: 'Write the HTML report to this file.',
+  junit: 'Write the results as JUnit XML.',
+  open: 'Open the report in the browser.',
+  resume: '[Continue a measurement](comparisons.md#resuming), or extend a simulation with --runs.',
+  ui: 'Show the cluster on a live page.',
+}
 
 export async function commandReference(): Promise<string> {
   const commands = (await loadCommands())
@@ -24,7 +38,7 @@ export async function commandReference(): Promise<string> {
     .sort((a, b) => (a.id < b.id ? -1 : 1))
 
   const shared = sharedFlags(commands)
-  const sections = commands.flatMap((command) => section(command, commands, shared))
+  const sections = commands.flatMap((command) => section(command, shared))
   const parts = [INTRODUCTION, ...sections, ...sharedSections(shared)]
   return generatedPage('Commands', parts)
 }
@@ -55,24 +69,23 @@ function sharedSections(shared: Shared[]): string[] {
     shared.filter((one) => one.name === name).length === 1
       ? text
       : text.replace('`: ', `\`: For ${commands.map((one) => `\`${one}\``).join(', ')}: `)
+  const listOf = (group: string, rows: Shared[]) =>
+    group in DESCRIBED_IN
+      ? `${rows.map(({ name }) => `[\`--${name}\`](${DESCRIBED_IN[group]})`).join(', ')}.`
+      : (group === 'general' ? rows.toSorted(byName) : rows).map(row).join('\n')
   const groups = [...Map.groupBy(shared, ({ group }) => group)].flatMap(([group, rows]) => [
     `### ${group[0].toUpperCase()}${group.slice(1)} flags`,
-    (group === 'general' ? rows.toSorted(byName) : rows).map(row).join('\n'),
+    listOf(group, rows),
   ])
   return ['## Shared flags', ...groups]
 }
 
-function section(command: Command.Loadable, all: Command.Loadable[], shared: Shared[]): string[] {
+function section(command: Command.Loadable, shared: Shared[]): string[] {
   const name = nameOf(command)
-  const args = Object.values(command.args).map(({ name, multiple, description }) => {
-    const first = all.find((one) =>
-      Object.values(one.args).some((arg) => arg.description === description),
-    )
-    const isRepeated = first !== command && description.length > 100
-    const text = isRepeated
-      ? `As for ${link(nameOf(first))}.`
-      : description.replace(DEFAULT_SUBJECT, '')
-    return item(`${name.toUpperCase()}${multiple ? '...' : ''}`, text)
+  const args = Object.values(command.args).map((arg) => {
+    const term = `${arg.name.toUpperCase()}${arg.multiple ? '...' : ''}`
+    const isUsual = term.startsWith('SUBJECT') && !WITH_OWN_SUBJECTS.includes(name)
+    return isUsual ? `- ${code(term)}` : item(term, arg.description)
   })
   const own = rowsOf(command).filter(({ text }) => !shared.some((one) => one.text === text))
   return [
@@ -85,17 +98,22 @@ function section(command: Command.Loadable, all: Command.Loadable[], shared: Sha
 }
 
 function flagRow(flag): string {
-  const choices = flag.options?.length <= CHOICES_MAX ? flag.options.join('|') : undefined
-  const value = flag.type === 'boolean' ? '' : ` ${choices ?? flag.helpValue ?? '<value>'}`
-  const usage = `${flag.char ? `-${flag.char}, ` : ''}--${flag.allowNo ? '[no-]' : ''}${flag.name}${value}`
-  const fallback = value && flag.default !== undefined ? `Default: \`${flag.default}\`.` : ''
+  if (flag.name in ALIKE) return item(usageOf(flag), ALIKE[flag.name])
+  const fallback =
+    flag.type !== 'boolean' && flag.default !== undefined ? `Default: \`${flag.default}\`.` : ''
   // Other details are left to the help and the guides. Only this page says what a protocol setting costs.
   const details =
     flag.helpGroup?.toLowerCase() === 'protocol' ? [flag.description, settingOf(flag.name)] : []
   // A default would mislead without the description that says when it does not apply.
   if (flag.description?.startsWith('Without this flag')) details.push(flag.description)
   const text = [flag.summary ?? flag.description, fallback, ...details].filter(Boolean).join(' ')
-  return item(usage, text)
+  return item(usageOf(flag), text)
+}
+
+function usageOf(flag): string {
+  const choices = flag.options?.length <= CHOICES_MAX ? flag.options.join('|') : undefined
+  const value = flag.type === 'boolean' ? '' : ` ${choices ?? flag.helpValue ?? '<value>'}`
+  return `${flag.char ? `-${flag.char}, ` : ''}--${flag.allowNo ? '[no-]' : ''}${flag.name}${value}`
 }
 
 /** The `config` field of a protocol flag, with its value in the preset `default`, and in `lan` if that differs. */
@@ -109,7 +127,6 @@ function settingOf(flag: string): string {
 
 const byName = (a, b) => (a.name < b.name ? -1 : Number(a.name > b.name))
 const nameOf = ({ id }) => id.replaceAll(':', ' ')
-const link = (name) => `[${name}](#${name.replaceAll(' ', '-')})`
 /** Escapes what Markdown would read as a tag or as emphasis, outside code spans. */
 const prose = (text) =>
   text.replace(/`[^`]*`|[<*]/g, (found) => (found.length === 1 ? `\\${found}` : found))

@@ -86,8 +86,7 @@ export const GROUPS: readonly Group[] = [
   },
   {
     title: 'The answer itself',
-    remedy:
-      "Take the summary's next step. To make such an answer fail a build, [set a gate](../guides/gating.md).",
+    remedy: 'To make such an answer fail a build, [set a gate](../guides/gating.md).',
     kinds: 'misconfigured',
     takes: 'subject',
   },
