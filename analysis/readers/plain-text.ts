@@ -18,9 +18,12 @@ export class PlainText {
   }
 
   push(chunk: Uint8Array): string {
-    this.#pending += this.#decoder.push(chunk)
+    const added = this.#decoder.push(chunk)
+    this.#pending += added
     const { length } = this.#pending
     if (this.#repair === undefined && length < PASTE_HEAD_CHARS) return ''
+    // Searching a long line again for each of its chunks would take quadratic time.
+    if (length <= PIECE_CHARS && !added.includes('\n')) return ''
     const lineStart = this.#pending.lastIndexOf('\n') + 1
     return this.#take(length - lineStart > PIECE_CHARS ? length : lineStart)
   }
