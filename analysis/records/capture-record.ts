@@ -37,13 +37,6 @@ const cost = z.object({
   rttAssumptions: z.array(rttAssumption).optional(),
 })
 
-/**
- * Programs written against release 0.3.0 read the probe interval as a required number, and those written against
- * 0.4.0 may omit it. Only the type `any` is compatible with both.
- */
-// biome-ignore lint/suspicious/noExplicitAny: see above
-const probeInterval: z.ZodType<any> = z.number().positive()
-
 const common = z.object({
   schemaVersion: z.literal(CAPTURE_SCHEMA_VERSION),
   id: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]*$/),
@@ -64,7 +57,7 @@ const common = z.object({
         /** The scripted peers, which `nodes` does not include. */
         peers: count.optional(),
         /** A number. Omitted if the subject has no such setting. */
-        probeIntervalMs: probeInterval.optional(),
+        probeIntervalMs: z.number().positive().optional(),
         /** The implementation's name. Captures without it are of the built-in agent. */
         subject: z.string().optional(),
         version: z.string().optional(),

@@ -8,12 +8,8 @@ import { probeCycles } from './probe-cycles.ts'
 import { count } from './schemas.ts'
 
 const seconds = z.number()
-/**
- * A number of UDP datagrams, or null if data went over a descriptor that may or may not be a UDP socket. Programs for
- * earlier releases read it as a number, and must still compile.
- */
-// biome-ignore lint/suspicious/noExplicitAny: see above.
-const datagrams: z.ZodType<any> = count.nullable()
+/** A number of UDP datagrams, or null if data went over a descriptor that may or may not be a UDP socket. */
+const datagrams = count.nullable()
 const interval = z.tuple([seconds, seconds]).nullable()
 
 /** Durations, from a histogram whose bins are less than 1 % wide. Percentiles with too few samples are null. */

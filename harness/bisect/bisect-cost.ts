@@ -20,13 +20,7 @@ import type { Bisection } from '../../analysis/records/bisection.ts'
 import type { CostRun } from '../../analysis/records/cost.ts'
 import { UnmeasurableError } from '../building/checkout/build-checkout.ts'
 import { haveDifferentTimers, ROUND_RUNS } from '../cost/cost-rounds.ts'
-import {
-  type CostSubjects,
-  describeSetup,
-  type OpenedCost,
-  openCost,
-  refuseCost,
-} from '../cost/cost-setup.ts'
+import { type CostSubjects, type OpenedCost, openCost, refuseCost } from '../cost/cost-setup.ts'
 import { CostFile } from '../cost/cost-store.ts'
 import { type CostSetup, numbersAfter, performRuns } from '../cost/cost-trials.ts'
 import { isCountedMeasure, phasesUpTo } from '../cost/explain-cost.ts'
@@ -110,9 +104,7 @@ async function openSearch(
         ...(followed?.hasFeatures && { features: optionalFeaturesOf(builds.base.program) }),
       }
       const file = await CostFile.open(folder, setup)
-      // The runs of a step that an earlier version began may have had other work.
-      const fresh = describeSetup(setup)
-      if (file.measurement.workload !== fresh.workload) file.measurement = fresh
+
       return followed
         ? (look) => followMetric(bisection, setup, file, followed, look)
         : () => chooseMetric(bisection, setup, file)

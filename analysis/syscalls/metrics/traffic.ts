@@ -74,14 +74,16 @@ export class Descriptors {
   }
 }
 
-export class Peers extends CappedMap<string, Record<Direction, TrafficSum> & { address: string }> {
+type PeerSums = Record<Direction, TrafficSum> & { address: string }
+
+export class Peers extends CappedMap<string, PeerSums> {
   constructor() {
     super(PEERS_MAX, '', (address) => ({ address, sent: noTraffic(), received: noTraffic() }))
   }
 
   /** Returns the busiest peers first. `rest` is the number of calls for the remaining ones. */
   rows(): { readonly rows: PeerRow[]; readonly rest: number } {
-    const calls = ({ sent, received }: PeerRow) => sent.calls + received.calls
+    const calls = ({ sent, received }: PeerSums) => sent.calls + received.calls
     const all = this.values()
     all.sort((a, b) => calls(b) - calls(a) || (a.address < b.address ? -1 : 1))
     const rest = [...all.slice(ROWS_MAX), this.rest].reduce((sum, one) => sum + calls(one), 0)
@@ -89,6 +91,6 @@ export class Peers extends CappedMap<string, Record<Direction, TrafficSum> & { a
   }
 }
 
-function rowOf({ address, sent, received }: PeerRow): PeerRow {
+function rowOf({ address, sent, received }: PeerSums): PeerRow {
   return { address, sent: reported(sent), received: reported(received) }
 }

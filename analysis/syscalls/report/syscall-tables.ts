@@ -225,7 +225,7 @@ function errorsText({ errors }: SyscallRow): string {
     .join(', ')
 }
 
-function countOrBlank(count: number): string {
+function countOrBlank(count: number | null): string {
   return count === 0 ? '' : formatCount(count)
 }
 
