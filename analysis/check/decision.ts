@@ -1,6 +1,6 @@
 /** Decides a check once. Its mark, headline, exit code and JUnit report all come from the stored decision. */
 
-import { formatDurationShort, plural } from '../formatting/format.ts'
+import { formatDurationShort, listed, plural } from '../formatting/format.ts'
 import { decide, headlineOf, type Mark, type Question } from '../judgement/decide.ts'
 import { describeExits, lastLinesOf } from '../judgement/failures/member-exits.ts'
 import type { Decision } from '../records/decision.ts'
@@ -330,7 +330,7 @@ function isRunOf(run: string, { runs }: CaseResult): boolean {
 
 function namesOf(cases: readonly CaseResult[]): string {
   if (cases.length > NAMES_MAX) return plural(cases.length, 'case')
-  return new Intl.ListFormat('en-GB').format(
+  return listed(
     cases.map(({ name, random }) =>
       random && cases[0]?.against?.status === 'known'
         ? plural(random.failures.length, 'random failure')

@@ -87,6 +87,12 @@ export function plural(count: number, singular: string, pluralForm = `${singular
 
 /** Lists the first `max` items, and counts the others: `a, b and 3 more`. */
 export function firstFew(items: readonly string[], max: number): string {
-  const listed = items.slice(0, max).join(', ')
-  return items.length > max ? `${listed} and ${items.length - max} more` : listed
+  const shown = items.slice(0, max).join(', ')
+  return items.length > max ? `${shown} and ${items.length - max} more` : shown
+}
+
+/** `a, b and c` */
+export function listed(items: readonly string[], conjunction: 'and' | 'or' = 'and'): string {
+  if (items.length < 2) return items.join()
+  return `${items.slice(0, -1).join(', ')} ${conjunction} ${items.at(-1)}`
 }

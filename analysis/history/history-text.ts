@@ -2,7 +2,7 @@
 
 import { nameOf } from '../compare/samples/sample-runs.ts'
 import type { Styled } from '../documents/document.ts'
-import { firstFew, plural } from '../formatting/format.ts'
+import { firstFew, listed, plural } from '../formatting/format.ts'
 import { changeIntervalText, changeText, levelText } from '../formatting/metric-text.ts'
 import { circumstanceName, circumstanceText } from '../metrics/circumstances.ts'
 import type { History, HistorySeries, HistoryStep, OtherGroup, OverallChange } from './history.ts'
@@ -22,9 +22,7 @@ export function titleOf({ order, points, series }: History): string {
 /** `a, b and c`, or `12 series`. */
 export function namesText(series: readonly HistorySeries[], conjunction: 'and' | 'or'): string {
   if (series.length > SERIES_NAMED) return `${series.length} series`
-  const names = series.map(nameOf)
-  const last = names.pop() ?? ''
-  return names.length === 0 ? last : `${names.join(', ')} ${conjunction} ${last}`
+  return listed(series.map(nameOf), conjunction)
 }
 
 /** Whether the history has several series from another tool's files. */

@@ -2,7 +2,7 @@
  * The one function that makes a ✓. A question lists the evidence that it needs and what was found, and gets its mark,
  * its sentence and its exit codes together. The absence of findings is never enough.
  */
-import { firstFew } from '../formatting/format.ts'
+import { firstFew, listed } from '../formatting/format.ts'
 import type { Decision } from '../records/decision.ts'
 import type { Evidence } from '../records/evidence.ts'
 import { EXIT_CODES } from '../records/exit-codes.ts'
@@ -83,10 +83,7 @@ function withMissing(text: string, missing: readonly Evidence[]): string {
   const names = (essential.length > 0 ? essential : missing).map(({ name, reason }) =>
     reason === undefined ? name : `${name} (${reason})`,
   )
-  const list =
-    names.length > NAMES_MAX
-      ? firstFew(names, NAMES_MAX)
-      : new Intl.ListFormat('en-GB').format(names)
+  const list = names.length > NAMES_MAX ? firstFew(names, NAMES_MAX) : listed(names)
   const note = `Missing evidence: ${list}`
   if (text === '') return note
   return text.endsWith('.') ? `${text} ${note}.` : `${text}. ${note}`

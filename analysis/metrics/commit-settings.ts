@@ -1,4 +1,6 @@
 /** Names what a commit changes and a measurement does not show: its default settings, and the files that its build did not use. */
+
+import { listed } from '../formatting/format.ts'
 import type { Executed } from '../records/executed.ts'
 import type { Finding } from '../records/findings/finding.ts'
 
@@ -79,7 +81,7 @@ export function findingsOfIgnored(paths: readonly string[]): Finding[] {
 /** `a, b, c and 4 more` */
 export function shortList(names: readonly string[]): string {
   const rest = names.length > NAMES_MAX ? [`${names.length - NAMES_MAX} more`] : []
-  return new Intl.ListFormat('en-GB').format([...names.slice(0, NAMES_MAX), ...rest])
+  return listed([...names.slice(0, NAMES_MAX), ...rest])
 }
 
 /** None if the values of either side are unknown. */

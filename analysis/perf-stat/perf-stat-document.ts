@@ -15,7 +15,7 @@ import {
   textOf,
   warningsOf,
 } from '../documents/document.ts'
-import { formatCount, formatDuration, formatPercent, plural } from '../formatting/format.ts'
+import { formatCount, formatDuration, formatPercent, listed, plural } from '../formatting/format.ts'
 import { cycleAssumptions, timedNouns } from '../metrics/latency/rtt-assumptions.ts'
 import type { CaptureOf, CaptureRecord } from '../records/capture-record.ts'
 import type { Finding } from '../records/findings/finding.ts'
@@ -134,7 +134,7 @@ function answerText(report: CounterReport, updates: number | undefined): string 
     return amount ? `${amount} ${noun}` : []
   })
   if (costs.length === 0) return undefined
-  return `The member uses ${new Intl.ListFormat('en-GB').format(costs)} per ${unitOf(report, updates)}`
+  return `The member uses ${listed(costs)} per ${unitOf(report, updates)}`
 }
 
 function unitOf({ probeCycles }: CounterReport, updates: number | undefined): string {

@@ -3,6 +3,7 @@
  * shows no sign of it is passed on unchanged, so large captures cost nothing and their data is never rewritten. A tool's
  * own output can look pasted, as the ` > ` before each frame of `strace -k` does, so the reader has the last word.
  */
+import { ENTITY, withoutEntities } from './entities.ts'
 
 export const PASTE_HEAD_CHARS = 16 * 1024
 
@@ -21,15 +22,6 @@ const PLAIN: Readonly<Record<string, string>> = {
   '—': '---',
   '…': '...',
   '×': 'x',
-}
-const ENTITY = /&(lt|gt|amp|quot|apos|nbsp|#\d{2,3}|#x[\da-f]{2});/gi
-const NAMED_ENTITIES: Readonly<Record<string, string>> = {
-  lt: '<',
-  gt: '>',
-  amp: '&',
-  quot: '"',
-  apos: "'",
-  nbsp: ' ',
 }
 /** A Markdown fence, or the HTML around a listing. Tags count only at the ends of a line. */
 const MARKUP =
@@ -83,7 +75,7 @@ export function repairFor(
   const hasMarkup = () => lines.some((line) => withoutMarkup(line) !== line)
   repairIf((text) => withPlainSpaces(text) !== text, withPlainSpaces)
   repairIf(hasMarkup, withoutMarkup)
-  repairIf(isEscaped, withoutEntities)
+  repairIf(isEscaped, (line) => withPlainSpaces(withoutEntities(line)))
   repairIf(
     () => isMost(lines, QUOTE_MARKS),
     (line) => withoutMarkup(line.replace(QUOTE_MARKS, '')),
@@ -122,15 +114,6 @@ function isCleanJson(head: string): boolean {
 function isEscaped(text: string): boolean {
   const hasMixedQuotes = text.includes('&quot;') && count(text, /"/g) > count(text, /&quot;/g)
   return count(text, ENTITY) > 0 && !text.includes('<') && !hasMixedQuotes
-}
-
-function withoutEntities(line: string): string {
-  const decoded = line.replace(ENTITY, (entity, name: string) => {
-    if (!name.startsWith('#')) return NAMED_ENTITIES[name.toLowerCase()] ?? entity
-    const code = Number(name.replace('#', '0'))
-    return code < 0x20 ? entity : String.fromCharCode(code)
-  })
-  return withPlainSpaces(decoded)
 }
 
 function withoutTypography(line: string): string {

@@ -7,7 +7,7 @@
 import { getOrInsert } from '../records/get-or-insert.ts'
 import { OWN_LAYERS } from '../records/layer-names.ts'
 import type { TailCause } from '../records/tail.ts'
-import { withoutMajorVersion } from '../stacks/code-origin.ts'
+import { withoutImportPath } from '../stacks/code-origin.ts'
 import { ANONYMOUS } from '../stacks/frame-name.ts'
 import { distinctName } from '../stacks/graph/wording.ts'
 import type { Frame } from '../stacks/profile.ts'
@@ -35,8 +35,6 @@ export const EVENT_LOOPS = /poll|select/
 
 /** Where a language starts its program. Such a function is in every stack of its thread, so its name says nothing. */
 const ENTRY_POINT = /(?:^|\.|::)main$|^<module>$/
-/** The part of a Go function's name before its package. */
-const IMPORT_PATH = /^(?:[\w.~-]+\/)+/
 
 /** Equal sites have equal keys. */
 export function timesBySite<At extends Place>(
@@ -78,21 +76,17 @@ export function innermostFirst(one: Site, other: Site): number {
 }
 
 /** `the peer waits for a lock in futex, called from flush` */
-export function siteClause(cause: TailCause, subject = `the ${cause.member}`): string {
+export function siteClause(cause: TailCause): string {
   const { activity, waitsFor } = cause
   const place = placeText(cause)
   const wait = waitsFor === undefined ? 'waits' : `waits for ${PURPOSE_NOUNS[waitsFor]}`
   const verb = activity === 'waits' ? wait : 'uses the CPU'
-  return `${subject} ${verb} ${place === '' ? 'for that time' : `in ${place}`}`
+  return `the ${cause.member} ${verb} ${place === '' ? 'for that time' : `in ${place}`}`
 }
 
 /** `futex, called from flush`. Empty if neither is known. */
 export function placeText({ call, function: own }: TailCause): string {
   return [call, own].flatMap((name) => (name ? withoutImportPath(name) : [])).join(', called from ')
-}
-
-export function withoutImportPath(name: string): string {
-  return withoutMajorVersion(name).replace(IMPORT_PATH, '')
 }
 
 export function isEntryPoint({ name }: Pick<Place, 'name'>): boolean {

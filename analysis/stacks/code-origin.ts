@@ -104,9 +104,11 @@ export function goPackage(name: string): string | undefined {
   return /^(?:(?:[\w.~%-]+\/)*[\w~%-]+(?=\.[\w(.])|(?:type|go)(?=:))/.exec(name)?.[0]
 }
 
-/** The import path of a Go module ends in its major version from 2 on, which is not the package's name. */
-export function withoutMajorVersion(name: string): string {
-  return name.replace(/^([\w.~%/-]+)\/v(?:[2-9]|\d{2,})(?=\.[\w(])/, '$1')
+/** `http.Serve` for `net/http.Serve`. A module's path ends in its major version from 2 on, which is not the package's name. */
+export function withoutImportPath(name: string): string {
+  return name
+    .replace(/^([\w.~%/-]+)\/v(?:[2-9]|\d{2,})(?=\.[\w(])/, '$1')
+    .replace(/^(?:[\w.~%-]+\/)+/, '')
 }
 
 /** `executable` may be empty. A package of another repository may still be the main module, as etcd's are. */

@@ -44,11 +44,6 @@ export function addressOf({ host, port }: Pick<BoundSocket, 'host' | 'port'>): s
   return formatAddress(host, port)
 }
 
-/** Whether the host is the wildcard address of either family. */
-export function isWildcard(host: string): boolean {
-  return host === '0.0.0.0' || host === '::'
-}
-
 /** The kernel prints addresses as 32-bit words in the byte order of the machine. */
 function endpointOf(text: string): Pick<BoundSocket, 'host' | 'port'> | undefined {
   const [, host, port = ''] = HEX_ADDRESS.exec(text) ?? []

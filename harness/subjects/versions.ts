@@ -4,12 +4,8 @@ import type { Machine } from '../machine/doctor/doctor-check.ts'
 import { thisMachine } from '../machine/doctor/examine.ts'
 import { installCommand } from '../machine/doctor/tools.ts'
 import { ToolUnavailableError } from '../machine/errors.ts'
+import { versionIn } from '../machine/tools/requirements.ts'
 import type { Implementation, KnownImplementation } from './implementation.ts'
-
-/** The first version number in a text. */
-export function versionIn(text: string): string | undefined {
-  return /\d+(?:\.\d+)+/.exec(text)?.[0]
-}
 
 /** The upstream version of a Debian package, without Debian's additions. Undefined if the package is not installed. */
 export async function debianVersion(machine: Machine, name: string): Promise<string | undefined> {

@@ -1,5 +1,11 @@
 /** A schedule in words. */
-import { formatBytes, formatDurationShort, formatPercent, plural } from '../../formatting/format.ts'
+import {
+  formatBytes,
+  formatDurationShort,
+  formatPercent,
+  listed,
+  plural,
+} from '../../formatting/format.ts'
 import { FAULTS, type FaultAmount } from '../../records/fault-kinds.ts'
 import type { Schedule, Step } from './schedule.ts'
 
@@ -10,7 +16,7 @@ const RETURNS = {
 }
 
 const time = (ms = 0): string => formatDurationShort(ms / 1000)
-const listed = (items: readonly string[]): string => new Intl.ListFormat('en-GB').format(items)
+
 const returning = ({ returns, forMs }: Step): string =>
   returns === undefined ? '' : `, and ${RETURNS[returns]} after ${time(forMs)}`
 

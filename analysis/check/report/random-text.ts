@@ -94,23 +94,21 @@ export function runFacts({ exercised, features, spent, skippedSteps }: RandomRes
     skippedSteps
       ? ['Skipped', `${plural(skippedSteps, 'step')}, for example because a member was not running`]
       : undefined,
-    spent && ['Runs spent', spendingText(spent)],
+    spent && ['Runs spent', countsText(spent, PURPOSES) || 'none'],
   ])
 }
 
 function unjudgedText({ unjudged }: RandomResult): string {
   if (unjudged === undefined) return 'the others crashed, were short of CPU or did not finish'
-  return (Object.keys(UNJUDGED) as (keyof typeof UNJUDGED)[])
-    .filter((cause) => unjudged[cause] > 0)
-    .map((cause) => `${unjudged[cause]} ${UNJUDGED[cause]}`)
-    .join(', ')
+  return countsText(unjudged, UNJUDGED)
 }
 
-function spendingText(spent: NonNullable<RandomResult['spent']>): string {
-  return (
-    (Object.keys(PURPOSES) as (keyof typeof PURPOSES)[])
-      .filter((purpose) => spent[purpose] > 0)
-      .map((purpose) => `${spent[purpose]} ${PURPOSES[purpose]}`)
-      .join(', ') || 'none'
-  )
+function countsText<Key extends string>(
+  counts: Record<Key, number>,
+  nouns: Record<Key, string>,
+): string {
+  return (Object.keys(nouns) as Key[])
+    .filter((key) => counts[key] > 0)
+    .map((key) => `${counts[key]} ${nouns[key]}`)
+    .join(', ')
 }

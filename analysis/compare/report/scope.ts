@@ -1,7 +1,7 @@
 /** What a comparison did not measure. That is no warning, so it has no mark, and the summary gives it one line. */
 
 import { namesOf, reachOf } from '../../cost/judgement/describe-coverage.ts'
-import { formatDuration, plural } from '../../formatting/format.ts'
+import { formatDuration, listed, plural } from '../../formatting/format.ts'
 import { EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import type { Cost } from '../../records/cost.ts'
@@ -10,7 +10,7 @@ import { isOnlyTimed, withoutTimedCode } from '../judgement/counted-stage.ts'
 import { IDLE_NOTE } from './comparison-verdict.ts'
 
 const LINE_CHARS_MAX = 78
-const SERIES = new Intl.ListFormat('en-GB')
+
 const CAUSES_OF_LOWER_RTT = {
   awake: 'other traffic keeps the CPUs awake',
   realtime: 'members have real-time priority',
@@ -29,7 +29,7 @@ export function scopeOf(comparison: Comparison): string[] {
     ...(isAckedEarly && !cost ? [EARLY_ACK_NOTE] : []),
     ...(cost ? coverageOf(cost, comparison) : []),
     ...(cost?.unjudged ?? []).map((text) => `Not judged: ${text}.`),
-    ...(unjudged.length > 0 ? [`Add --all to judge ${SERIES.format(unjudged)}.`] : []),
+    ...(unjudged.length > 0 ? [`Add --all to judge ${listed(unjudged)}.`] : []),
     ...(unjudged.length === 0 && isIdle ? [`${IDLE_NOTE}.`] : []),
   ]
 }
@@ -44,7 +44,7 @@ export function workloadText({ steadyMembers, reason, failures }: Comparison): s
 export function lowerRttText({ lowerThanRun }: Comparison): string {
   if (lowerThanRun === undefined) return ''
   const causes = lowerThanRun.because.map((cause) => CAUSES_OF_LOWER_RTT[cause])
-  return `RTT is below run's ${formatDuration(lowerThanRun.runP50S)}, because ${SERIES.format(causes)}.`
+  return `RTT is below run's ${formatDuration(lowerThanRun.runP50S)}, because ${listed(causes)}.`
 }
 
 function coverageOf(cost: Cost, comparison: Comparison): string[] {

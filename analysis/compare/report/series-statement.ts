@@ -1,5 +1,6 @@
 /** The headline of a comparison of another tool's files, where it differs from that of runs. */
 
+import { listed } from '../../formatting/format.ts'
 import { changeClause, changeText, marginText } from '../../formatting/metric-text.ts'
 import { isChange } from '../../judgement/rule.ts'
 import type { Comparison, MetricComparison, Verdict } from '../../records/comparison.ts'
@@ -85,8 +86,9 @@ function recordingStatement(
   const others = (isMedianOpen ? [50, 95, 99] : [95, 99]).filter((one) =>
     primary.some(({ series }) => series?.percentile === one),
   )
-  const names = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(
+  const names = listed(
     others.map((one) => `p${one}`),
+    'or',
   )
   const ofOthers = others.length > 0 ? `, with no clear change in ${names}` : ''
   const level = `${isSuite(primary) ? 'every' : 'the'} ${isMedianOpen ? 'geometric mean' : 'median'}`
@@ -108,9 +110,7 @@ function suiteStatement(primary: readonly MetricComparison[]): Statement {
     const count = byVerdict[verdict]?.length
     return count === undefined ? [] : `${count} ${count === 1 ? 'is' : 'are'} ${word}`
   })
-  const details = [
-    `Of ${all}, ${new Intl.ListFormat('en-GB').format(counts)}${isTimeOnly ? ' in time' : ''}`,
-  ]
+  const details = [`Of ${all}, ${listed(counts)}${isTimeOnly ? ' in time' : ''}`]
   if (worst) return { result: changeClause(worst), details }
   if (undecided.length > 0) {
     const open = `${undecided.length === primary.length ? 'all' : `${undecided.length} of`} ${all} ${undecided.length === 1 ? 'is' : 'are'} undecided`

@@ -1,7 +1,7 @@
 /** Gives each column its role, and says in one line what was chosen. `--by` comes first, then the other file, and the guess last. */
 
 import { asSentence } from '../../documents/document.ts'
-import { firstFew, formatCount } from '../../formatting/format.ts'
+import { firstFew, formatCount, listed } from '../../formatting/format.ts'
 import { shellWord } from '../../formatting/shell-word.ts'
 import { isConstant, mostlyRises, numbersRows } from './cell-patterns.ts'
 import { CHOICES_MAX, isNamedResult, isNumeric } from './column-context.ts'
@@ -142,6 +142,5 @@ export function tinySeriesNote(
 
 function listOf(names: readonly string[], max = NAMES_SHOWN): string {
   const shown = [...new Set(names)].map((name) => quoted(name))
-  if (shown.length === 1 || shown.length > max) return firstFew(shown, max)
-  return `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`
+  return shown.length > max ? firstFew(shown, max) : listed(shown)
 }

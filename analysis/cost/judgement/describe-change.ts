@@ -2,7 +2,7 @@
 import { formatBytes, formatCount, formatDuration, formatNumber } from '../../formatting/format.ts'
 import { sizeText } from '../../formatting/metric-text.ts'
 import type { Cost, CostFunction, CostMeasure } from '../../records/cost.ts'
-import { withoutMajorVersion } from '../../stacks/code-origin.ts'
+import { withoutImportPath } from '../../stacks/code-origin.ts'
 import type { CostTarget } from '../metrics/cost-metrics.ts'
 import { isLeakMeasure, isUsuallyZero, MEASURES, PHASES } from '../metrics/measures.ts'
 import { type CostCell, findCell } from './cost-cells.ts'
@@ -114,8 +114,7 @@ export function culpritOf(
 
 /** Without the path of a Go package, Go's type arguments, or the trait of a Rust method. */
 export function shortName(name: string): string {
-  return withoutMajorVersion(name)
+  return withoutImportPath(name)
     .replace(/^<(.+) as .+>::(?=[^<>]+$)/, '$1::')
     .replace(/\[go\.shape.*\]/, '[…]')
-    .replace(/^[\w.~%-]+(?:\/[\w.~%-]+)*\//, '')
 }

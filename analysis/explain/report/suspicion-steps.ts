@@ -1,7 +1,7 @@
 /** How a suspicion arose and ended, step by step. */
 
 import { type Part, part } from '../../documents/document.ts'
-import { formatDuration, plural } from '../../formatting/format.ts'
+import { formatDuration, listed, plural } from '../../formatting/format.ts'
 import type { Hop, UnansweredPing } from '../../records/unanswered-ping.ts'
 import type { Diagnosis } from '../diagnose.ts'
 import { isRestart } from '../history/episodes.ts'
@@ -163,7 +163,7 @@ function pingText({ ping, answer }: UnansweredPing, seesArrivals: boolean): stri
 function relayTexts({ relays }: UnansweredPing, seesArrivals: boolean): readonly string[] {
   const relaysByOutcome = Map.groupBy(relays, (relay) => outcomeOf(relay, seesArrivals))
   return [...relaysByOutcome].map(
-    ([outcome, group]) => `${listOf(group.map(({ relay }) => relay))}: ${outcome}`,
+    ([outcome, group]) => `${listed(group.map(({ relay }) => relay))}: ${outcome}`,
   )
 }
 
@@ -185,9 +185,4 @@ function outcomeOf(
 
 function isLost({ arrivedAtS }: Hop): boolean {
   return arrivedAtS === null
-}
-
-function listOf(names: readonly string[]): string {
-  const last = names.at(-1) ?? ''
-  return names.length < 2 ? last : `${names.slice(0, -1).join(', ')} and ${last}`
 }

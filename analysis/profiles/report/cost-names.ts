@@ -1,7 +1,7 @@
 /** The words for the entries of `rankCosts`, in sentences and in tables. */
 import type { ProfileCost } from '../../records/profile-report.ts'
 import { isEntryPoint } from '../../round-trips/sites.ts'
-import { goPackage, withoutMajorVersion } from '../../stacks/code-origin.ts'
+import { withoutImportPath } from '../../stacks/code-origin.ts'
 import { briefName, distinctName } from '../../stacks/graph/wording.ts'
 
 const NAMED_MAX = 3
@@ -38,8 +38,6 @@ export function costPlace(cost: ProfileCost): string {
 }
 
 /** Removes the folders of a Go package, and the modules before a Rust or C++ type. */
-function withoutPath(fullName: string): string {
-  const name = withoutMajorVersion(fullName)
-  const folders = (goPackage(name) ?? '').lastIndexOf('/') + 1
-  return name.slice(folders).replace(/^(?:[a-z_\d]+::)+(?=[A-Z])/, '')
+function withoutPath(name: string): string {
+  return withoutImportPath(name).replace(/^(?:[a-z_\d]+::)+(?=[A-Z])/, '')
 }

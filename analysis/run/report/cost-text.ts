@@ -1,7 +1,7 @@
 /** The words and thresholds that a round trip's lead shares with that of the members' whole work. */
 
 import type { TracedSites, TypicalWork, WorkCost } from '../../records/round-trip-steps.ts'
-import { withoutImportPath } from '../../round-trips/sites.ts'
+import { withoutImportPath } from '../../stacks/code-origin.ts'
 import { briefName, roundedPercent } from '../../stacks/graph/wording.ts'
 
 type Sources = Pick<TracedSites, 'sources'>

@@ -13,7 +13,8 @@ import type {
   TypicalWork,
 } from '../../records/round-trip-steps.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { EVENT_LOOPS, siteClause, withoutImportPath } from '../../round-trips/sites.ts'
+import { EVENT_LOOPS, siteClause } from '../../round-trips/sites.ts'
+import { withoutImportPath } from '../../stacks/code-origin.ts'
 import { roundedPercent } from '../../stacks/graph/wording.ts'
 import {
   chosenLeads,

@@ -1,7 +1,8 @@
 /** Reads what manifests require. */
 import { isDeepStrictEqual } from 'node:util'
+import { isObject } from '../../../analysis/readers/logs/fields.ts'
 import { jsonObject } from '../../machine/json-object.ts'
-import { isTable, parseToml, tableOf } from '../libraries/cargo-manifest.ts'
+import { parseToml, tableOf } from '../libraries/cargo-manifest.ts'
 
 /** For each package, the distinct constraints on its version, sorted. */
 export type Requirements = Readonly<Record<string, readonly string[]>>
@@ -46,12 +47,12 @@ function entriesIn(value: unknown): [string, unknown][] {
   return Object.entries(tableOf(value)).flatMap(([key, child]): [string, unknown][] => {
     if (OVERRIDE_TABLE.test(key)) return [[OVERRIDES, child]]
     if (!REQUIREMENT_TABLE.test(key)) return entriesIn(child)
-    return isTable(child) ? Object.entries(child).flatMap(constraintsOf) : [[key, child]]
+    return isObject(child) ? Object.entries(child).flatMap(constraintsOf) : [[key, child]]
   })
 }
 
 function constraintsOf([name, value]: [string, unknown]): [string, unknown][] {
-  if (!isTable(value)) return [[name, value]]
+  if (!isObject(value)) return [[name, value]]
   const fields = Object.entries(value).filter(([key]) => !USAGE.test(key))
   const real = typeof value['package'] === 'string' ? value['package'] : name
   return fields.flatMap(([key, field]): [string, unknown][] =>

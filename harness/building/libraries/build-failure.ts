@@ -3,8 +3,9 @@ import { MAVEN_EPILOGUE } from '../../../analysis/readers/crash-report.ts'
 import { maskOutput } from '../../machine/credentials.ts'
 import type { Machine } from '../../machine/doctor/doctor-check.ts'
 import { UserError } from '../../machine/errors.ts'
+import { isAtLeast } from '../../machine/tools/requirements.ts'
 import type { Library } from './library.ts'
-import { type FailureKind, isAtLeast } from './toolchain.ts'
+import type { FailureKind } from './toolchain.ts'
 
 const EXCERPT_LINES = 8
 const EXCERPT_LINE_CHARS = 600

@@ -1,5 +1,6 @@
 /** Reads a Cargo.toml. */
 import { parse } from 'smol-toml'
+import { isObject } from '../../../analysis/readers/logs/fields.ts'
 import { readManifest } from './checkout.ts'
 
 export type Table = Record<string, unknown>
@@ -38,9 +39,5 @@ function textIn(table: unknown, key: string): string | undefined {
 }
 
 export function tableOf(value: unknown): Table {
-  return isTable(value) ? value : {}
-}
-
-export function isTable(value: unknown): value is Table {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
+  return isObject(value) ? value : {}
 }

@@ -5,7 +5,8 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { stringify } from 'smol-toml'
-import { isTable, readCargoManifest, type Table, tableOf } from './cargo-manifest.ts'
+import { isObject } from '../../../analysis/readers/logs/fields.ts'
+import { readCargoManifest, type Table, tableOf } from './cargo-manifest.ts'
 
 /** These leave the code as it is, and profiles need the member's symbols and line tables. */
 const SYMBOL_SETTINGS = ['debug', 'strip', 'split-debuginfo']
@@ -50,7 +51,7 @@ export function readOverrides(checkout: string): Overrides {
 
 function withoutSymbolSettings(profile: unknown): Table {
   return mapTable(profile, (value, key) => {
-    if (isTable(value)) return withoutSymbolSettings(value)
+    if (isObject(value)) return withoutSymbolSettings(value)
     return SYMBOL_SETTINGS.includes(key) ? undefined : value
   })
 }

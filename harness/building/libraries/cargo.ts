@@ -2,7 +2,7 @@
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { findProgram } from '../../machine/command.ts'
-import { versionIn } from '../../subjects/versions.ts'
+import { versionIn } from '../../machine/tools/requirements.ts'
 import { readOverrides } from './cargo-overrides.ts'
 import { condaInstall } from './install-advice.ts'
 import type { Toolchain } from './toolchain.ts'

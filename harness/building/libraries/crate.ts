@@ -4,13 +4,13 @@ import { useEntry } from '../../machine/files/cache-use.ts'
 import { userCache } from '../../machine/files/user-cache.ts'
 import { writeWhole } from '../../machine/files/write.ts'
 import { askGit } from '../../machine/git.ts'
+import { isAtLeast } from '../../machine/tools/requirements.ts'
 import type { Member } from '../../subjects/adapter.ts'
 import { cargo } from './cargo.ts'
 import { packageName, readCargoManifest } from './cargo-manifest.ts'
 import { readOverrides } from './cargo-overrides.ts'
 import { checkoutFiles, readManifest } from './checkout.ts'
 import type { Build, Library } from './library.ts'
-import { isAtLeast } from './toolchain.ts'
 
 type Crate = Pick<Library, 'name' | 'pinned' | 'toolchainMin'> & {
   /** The oldest release that is known to build. Any other version is tried, because only its API decides. */

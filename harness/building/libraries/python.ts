@@ -1,7 +1,7 @@
 /** Installs a member's library from PyPI into the build's own folder. */
 import { join } from 'node:path'
 import { runCommand } from '../../machine/command.ts'
-import { versionIn } from '../../subjects/versions.ts'
+import { versionIn } from '../../machine/tools/requirements.ts'
 import { copyCheckout } from './checkout.ts'
 import { condaInstall, systemInstall } from './install-advice.ts'
 import type { Build } from './library.ts'

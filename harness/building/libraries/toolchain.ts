@@ -42,11 +42,3 @@ export type FailureKind =
   | 'unreachable-registry'
   | 'incompatible-api'
   | 'other'
-
-/** Compares dotted version numbers; a missing part counts as 0. */
-export function isAtLeast(version: string, minimum: string): boolean {
-  const partsOf = (text: string) => text.match(/\d+/g)?.map(Number) ?? []
-  const parts = partsOf(version)
-  const differences = partsOf(minimum).map((part, index) => (parts[index] ?? 0) - part)
-  return (differences.find((difference) => difference !== 0) ?? 0) >= 0
-}

@@ -3,6 +3,8 @@
  * over a wildcard, as it does when a datagram arrives. If this network namespace has no match, the others are
  * searched, such as those of containers. A host in one of swimbench's virtual networks is found only by its address.
  */
+
+import { isWildcard } from '../../../analysis/readers/member-labels.ts'
 import { endedMeanwhile } from '../../cluster/attach-instrument.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
@@ -17,7 +19,7 @@ import {
 } from '../../machine/port-owner.ts'
 import { canInspectProcess, type ProcessInfo, readProcess } from '../../machine/process-info.ts'
 import { rootAdvice } from '../../machine/rights/this-process.ts'
-import { addressOf, type BoundSocket, isWildcard } from '../../machine/socket-table.ts'
+import { addressOf, type BoundSocket } from '../../machine/socket-table.ts'
 import { isLoopback, type TargetAddress } from './target-address.ts'
 
 export type FoundProcess = ProcessInfo & { readonly address: string | undefined }

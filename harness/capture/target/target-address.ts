@@ -1,7 +1,7 @@
 /** Parses the address of a process to inspect: a port, with or without one of this machine's addresses. */
 import { parseAddress } from '../../../agent/wire/address.ts'
+import { isWildcard } from '../../../analysis/readers/member-labels.ts'
 import { refuse } from '../../machine/option.ts'
-import { isWildcard } from '../../machine/socket-table.ts'
 
 export type TargetAddress = {
   /** Undefined: any address of this machine. */

@@ -61,7 +61,7 @@ async function checkTool(
   for (const program of programs) {
     const output = await machine.run(program, ['--version'])
     if (output === undefined) continue
-    return doctorCheck(name, 'ok', versionIn(output.text, 'of unknown version'))
+    return doctorCheck(name, 'ok', versionIn(output.text) ?? 'of unknown version')
   }
   return doctorCheck(name, 'missing', 'not installed', installCommand(machine, debianPackage))
 }

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { parseEnv } from 'node:util'
+import { unlessGone } from '../process-info.ts'
 
 /** `.env`, `.env.local`, `.env-prod`, `prod.env`, `.envrc` and `.flaskenv`. */
 const ENV_FILE = /^\.\w*env(?:rc)?(?:[._-]|$)|\.env$/i
@@ -18,7 +19,7 @@ export function isEnvFile(path: string): boolean {
 
 /** Undefined if it has been removed. The error about that is masked too. */
 export function workingFolder(): string | undefined {
-  return orNothing(() => [process.cwd()])[0]
+  return unlessGone(undefined, () => process.cwd())
 }
 
 /** Those in and below `folder`, and those above it, where dotenv libraries look too. */
@@ -26,7 +27,7 @@ export function envFilesAround(folder: string): string[] {
   const folders = [folder]
   const files: string[] = []
   for (const parent of folders) {
-    for (const entry of orNothing(() => readdirSync(parent, { withFileTypes: true }))) {
+    for (const entry of unlessGone([], () => readdirSync(parent, { withFileTypes: true }))) {
       const path = join(parent, entry.name)
       if (isEnvFile(path)) files.push(path)
       const isSearched = entry.isDirectory() && !NOT_THE_PROJECTS.test(entry.name)
@@ -34,7 +35,7 @@ export function envFilesAround(folder: string): string[] {
     }
   }
   for (let below = folder; dirname(below) !== below; below = dirname(below)) {
-    const names = orNothing(() => readdirSync(dirname(below))).filter(isEnvFile)
+    const names = unlessGone([], () => readdirSync(dirname(below))).filter(isEnvFile)
     files.push(...names.map((name) => join(dirname(below), name)))
   }
   return files
@@ -42,7 +43,7 @@ export function envFilesAround(folder: string): string[] {
 
 /** For Node.js, any `#` begins a comment. For shells and other libraries, one within a word is part of it. Both readings are returned. */
 export function variablesIn(path: string): [name: string, value: string][] {
-  return orNothing(() => {
+  return unlessGone([], () => {
     // `.env` may be a virtual environment, or a password manager's pipe.
     const file = statSync(path)
     if (!file.isFile() || file.size > BYTES_MAX) return []
@@ -51,13 +52,4 @@ export function variablesIn(path: string): [name: string, value: string][] {
       .flatMap((reading) => Object.entries(parseEnv(reading)))
       .map(([name, value = '']) => [name, value.replaceAll(HASH_IN_VALUE, '#')])
   })
-}
-
-/** What this user cannot read, their members cannot read either. */
-function orNothing<T>(read: () => T[]): T[] {
-  try {
-    return read()
-  } catch {
-    return []
-  }
 }

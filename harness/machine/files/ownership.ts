@@ -6,6 +6,7 @@
 
 import { existsSync, lstatSync, readdirSync, realpathSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
+import { unlessGone } from '../process-info.ts'
 import { withAncestors } from './read.ts'
 import { userCache } from './user-cache.ts'
 
@@ -104,9 +105,5 @@ function realLocation(path: string): string {
 }
 
 function realPath(path: string): string {
-  try {
-    return realpathSync.native(path)
-  } catch {
-    return path
-  }
+  return unlessGone(path, () => realpathSync.native(path))
 }

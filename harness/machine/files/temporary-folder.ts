@@ -3,6 +3,7 @@ import { accessSync, constants, existsSync } from 'node:fs'
 import { mkdtemp } from 'node:fs/promises'
 import { join } from 'node:path'
 import { guardFolder } from '../command.ts'
+import { unlessGone } from '../process-info.ts'
 import { failedToWrite } from './capture.ts'
 import { noteCreated } from './ownership.ts'
 import { temporaryDirectory } from './user-cache.ts'
@@ -52,10 +53,5 @@ export function rescueFolder(name: string): string {
 }
 
 function isWritable(folder: string): boolean {
-  try {
-    accessSync(folder, constants.W_OK)
-    return true
-  } catch {
-    return false
-  }
+  return unlessGone(false, () => accessSync(folder, constants.W_OK) === undefined)
 }

@@ -1,4 +1,6 @@
 /** The one value that says what this process may do, what is missing, and how to restore all of it. */
+
+import { listed } from '../../../analysis/formatting/format.ts'
 import type { Machine } from '../doctor/doctor-check.ts'
 import { remedyFor } from './remedy.ts'
 import { isConfined } from './restrictions.ts'
@@ -64,6 +66,5 @@ function reasonFor(missing: readonly Right[], machine: Machine): string {
     ({ action }) => action,
   )
   const place = isConfined(machine) ? 'container' : 'machine'
-  const list = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(actions)
-  return `this ${place} does not let you ${list}`
+  return `this ${place} does not let you ${listed(actions, 'or')}`
 }

@@ -40,7 +40,7 @@ export async function perfAvailability(machine: Machine): Promise<Availability> 
     const remedy = await remedyIfLacking('perfEvents', machine)
     return unavailable(reason, remedy ?? 'Lift the sandbox that forbids perf_event_open.')
   }
-  return { ok: true, version: versionIn(output.text, 'unknown') }
+  return { ok: true, version: versionIn(output.text) ?? 'unknown' }
 }
 
 /** The reason if this build of perf cannot use tracepoints, and otherwise undefined. */

@@ -3,7 +3,7 @@ import type { Machine } from '../doctor/doctor-check.ts'
 import { type Unavailable, unavailable } from './tool.ts'
 
 /** The first version that matches process ids correctly inside a PID namespace. Older ones miss nearly every call. */
-const NAMESPACES_SINCE = [0, 24, 2] as const
+const NAMESPACES_SINCE = '0.24.2'
 /** The kernel gives its initial PID namespace this fixed number (PROC_PID_INIT_INO). */
 const INITIAL_NAMESPACE = 'pid:[4026531836]'
 /** Older kernels use the second path. */
@@ -32,16 +32,20 @@ export async function namespaceProblem(
   const namespace = await machine.run('readlink', ['/proc/self/ns/pid'])
   if (namespace?.code !== 0 || namespace.text.trim() === INITIAL_NAMESPACE) return undefined
   return unavailable(
-    `bpftrace before ${NAMESPACES_SINCE.join('.')} misses calls in a container (PID namespace)`,
+    `bpftrace before ${NAMESPACES_SINCE} misses calls in a container (PID namespace)`,
     'Upgrade bpftrace, start the container with --pid=host, or use --tool perf or strace.',
   )
 }
 
-export function isAtLeast(version: string, minimum: readonly number[]): boolean {
-  const parts = versionIn(version).split('.').map(Number)
-  return (minimum.map((part, index) => (parts[index] ?? 0) - part).find(Boolean) ?? 0) >= 0
+/** Compares dotted version numbers; a missing part counts as 0. */
+export function isAtLeast(version: string, minimum: string): boolean {
+  const partsOf = (text: string) => text.match(/\d+/g)?.map(Number) ?? []
+  const parts = partsOf(version)
+  const differences = partsOf(minimum).map((part, index) => (parts[index] ?? 0) - part)
+  return (differences.find((difference) => difference !== 0) ?? 0) >= 0
 }
 
-export function versionIn(text: string, fallback = '0'): string {
-  return /\d+(?:\.\d+)+/.exec(text)?.[0] ?? fallback
+/** The first version number in a text. */
+export function versionIn(text: string): string | undefined {
+  return /\d+(?:\.\d+)+/.exec(text)?.[0]
 }

@@ -10,7 +10,7 @@ import { isAtLeast, versionIn } from './requirements.ts'
 import { type Availability, unavailable } from './tool.ts'
 
 /** The first version that reads the DWARF 5 of GCC. That of LLVM needs 3.20. */
-const VERSION_MIN = [3, 18] as const
+const VERSION_MIN = '3.18'
 
 const COMMAND_MS_MAX = 60_000
 
@@ -18,9 +18,9 @@ export async function callgrindAvailability(machine: Machine): Promise<Availabil
   const output = await machine.run('valgrind', ['--version'])
   if (output?.code !== 0)
     return unavailable('Valgrind is not installed', installCommand(machine, 'valgrind'))
-  const version = versionIn(output.text)
+  const version = versionIn(output.text) ?? '0'
   if (isAtLeast(version, VERSION_MIN)) return { ok: true, version }
-  const reason = `Valgrind ${version} is older than ${VERSION_MIN.join('.')}`
+  const reason = `Valgrind ${version} is older than ${VERSION_MIN}`
   return unavailable(reason, 'Install a newer version.')
 }
 

@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { z } from 'zod'
 import { implementation } from '../../../agent/runtime/implementation.ts'
+import { isObject } from '../../../analysis/readers/logs/fields.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { maskCommand } from '../../machine/credentials.ts'
 import { readMachine } from '../../machine/environment.ts'
@@ -136,8 +137,6 @@ export function refuseChanges(id: string, changes: readonly string[]): void {
 
 /** Each difference with both values: `nodes: 4, now 8`. An absent option equals `false` and `{}`. */
 export function differences(before: Values, now: Values): string[] {
-  const isObject = (value: unknown): value is Values =>
-    typeof value === 'object' && value !== null && !Array.isArray(value)
   return Object.keys({ ...before, ...now }).flatMap((key) => {
     const [one, other] = [before[key] ?? {}, now[key] ?? {}]
     if (isObject(one) && isObject(other)) return differences(one, other)

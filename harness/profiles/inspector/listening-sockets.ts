@@ -1,7 +1,8 @@
 /** The TCP sockets on which a process listens. One of them is its inspector, while that is open. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { isWildcard } from '../../../analysis/readers/member-labels.ts'
 import { boundSockets, heldBy } from '../../machine/port-owner.ts'
-import { addressOf, type BoundSocket, isWildcard } from '../../machine/socket-table.ts'
+import { addressOf, type BoundSocket } from '../../machine/socket-table.ts'
 
 export const OPEN_MS_MAX = 5000
 export const POLL_MS = 10

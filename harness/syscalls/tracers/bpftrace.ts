@@ -23,7 +23,7 @@ import { namesOfCalls } from './syscall-names.ts'
 
 const INSTALL = 'sudo apt-get install bpftrace'
 /** The first version whose programs can read CLOCK_MONOTONIC. Older ones read CLOCK_BOOTTIME. */
-const MONOTONIC_SINCE = [0, 19] as const
+const MONOTONIC_SINCE = '0.19'
 /** How long bpftrace may take on a busy machine to print the calls that remain in its maps. */
 const PRINTING_MS_MAX = 20_000
 /** The capacity of a map, under the option's old and new name. Calls beyond it are counted but not recorded. */
@@ -42,7 +42,7 @@ export const bpftrace: Tool = {
       return unavailable('there is no /sys/kernel/btf/vmlinux', advice)
     }
     const problem = tracepointsMissing(machine) ?? (await namespaceProblem(machine, output.text))
-    return problem ?? { ok: true, version: versionIn(output.text) }
+    return problem ?? { ok: true, version: versionIn(output.text) ?? '0' }
   },
 
   async attach(options) {
@@ -53,7 +53,7 @@ export const bpftrace: Tool = {
       names: namesOfCalls(),
       wanted: calls,
       descriptors: await openDescriptors(pids),
-      clock: isAtLeast(stdout, MONOTONIC_SINCE) ? 'monotonic' : 'boot',
+      clock: isAtLeast(versionIn(stdout) ?? '0', MONOTONIC_SINCE) ? 'monotonic' : 'boot',
     })
     // The trace has the start of each message, which may be secret.
     await createPrivate(capturePath)

@@ -25,7 +25,7 @@ import {
 } from '../../machine/tools/tool.ts'
 
 /** The first version that has all options below. */
-const VERSION_MIN = [5, 10] as const
+const VERSION_MIN = '5.10'
 
 const ARGS = [
   // All threads and children, also those that are started later.
@@ -48,9 +48,9 @@ export const strace: Tool = {
     const output = await machine.run('strace', ['--version'])
     if (output === undefined)
       return unavailable('strace is not installed', installCommand(machine, 'strace'))
-    const version = versionIn(output.text)
+    const version = versionIn(output.text) ?? '0'
     if (!isAtLeast(version, VERSION_MIN)) {
-      const reason = `strace ${version} is older than ${VERSION_MIN.join('.')}`
+      const reason = `strace ${version} is older than ${VERSION_MIN}`
       return unavailable(reason, 'Install a newer version.')
     }
     // Below Yama's level 3, it depends on the process whether strace may attach, so only a trial tells.

@@ -3,7 +3,8 @@ import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import { describe, test } from 'node:test'
-import { addressOf, isWildcard, socketsIn } from '../../../harness/machine/socket-table.ts'
+import { isWildcard } from '../../../analysis/readers/member-labels.ts'
+import { addressOf, socketsIn } from '../../../harness/machine/socket-table.ts'
 import { quietPorts } from '../../support/quiet-ports.ts'
 
 const TABLE = `   sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode ref pointer drops

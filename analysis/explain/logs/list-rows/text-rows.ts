@@ -2,7 +2,8 @@
  * Parses rows of member and pod lists from command output, text copied from a browser, or HTML. Most formats are
  * recognized without their header, because `grep` removes it.
  */
-import { withoutEntities } from '../../../readers/logs/envelopes/unknown-prefix.ts'
+
+import { withoutEntities } from '../../../readers/entities.ts'
 import { findTimestamp } from '../../../readers/logs/timestamps.ts'
 import { type MemberRow, type PodRow, type Row, stateOf, withPort } from './row.ts'
 

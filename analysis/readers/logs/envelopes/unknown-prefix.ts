@@ -2,6 +2,8 @@
  * Fallback for unrecognized text before a complete log line. The words of the prefix are stored by position, because
  * one of them may identify the member that wrote the line.
  */
+
+import { withoutEntities } from '../../entities.ts'
 import { unescaped } from '../fields.ts'
 import type { Layer } from '../log-record.ts'
 import { findTimestamp } from '../timestamps.ts'
@@ -9,13 +11,6 @@ import { findTimestamp } from '../timestamps.ts'
 const PREFIX_CHARS_MAX = 1000
 const LINE_START =
   /(?<![\w\\](?<!\\t))(?:\d{4}[/-]\d\d[/-]\d\d[ T]\d\d:\d\d:\d\d\S{0,16} \[[A-Z]{3,5}\] |(?:ts|time|level|caller)=(?=.{0,200}?(?:level|caller)=)|\{\\?"(?:@level|@message|level|caller|ts)\\?":|==> |\* Failed to |(?:Node name|Datacenter|(?:Cluster|Bind|Advertise) [Aa]ddr): )/
-const ENTITIES: Readonly<Record<string, string>> = {
-  lt: '<',
-  gt: '>',
-  amp: '&',
-  quot: '"',
-  nbsp: ' ',
-}
 
 export function unknownPrefix(text: string): Layer | undefined {
   const isMarkup = text.startsWith('<') && text.endsWith('>')
@@ -57,16 +52,4 @@ export function wordsOf(text: string, name: string): [string, string][] {
     .split(/[^\p{L}\w.:/-]+|:(?=\D|$)/u)
     .filter((word) => /[\p{L}\d]/u.test(word) && !/\d:\d\d:\d\d|^\d{4}[/-]\d\d/.test(word))
     .map((word, at) => [`${name} ${at + 1}`, word])
-}
-
-export function withoutEntities(markup: string): string {
-  return markup.replace(
-    /&(?:#(x[\da-f]{1,4}|\d{1,4})|(\w{2,4}));/gi,
-    (whole, code?: string, name = '') =>
-      code
-        ? String.fromCharCode(Number(`0${code}`))
-        : Object.hasOwn(ENTITIES, name)
-          ? `${ENTITIES[name]}`
-          : whole,
-  )
 }
