@@ -28,6 +28,7 @@ export const INSTRUCTIONS = 'cpu.instructions'
 export const UNTYPED = 'UDP'
 /** Of the smallest change in memory growth that is reported. */
 const SUSPECT_SHARE = 2 / 3
+const GARBAGE_RATIO_MAX = 1.5
 
 export function trialChanges(explanation: Explanation): Change[] {
   const changes = [
@@ -117,12 +118,26 @@ function growthChanges(explanation: Explanation): UnjudgedChange[] {
   const readings = readingsOf(explanation, 'memory')
   if (readings === undefined || allOf(readings).some(({ length }) => length < 8)) return []
   const threshold = growthThreshold(readings)
-  const levels = shiftOf(mapSides(readings, growthPerMinute), { alpha: FAMILY_ALPHA, threshold })
+  const levels = shiftOf(growthBeyondGarbage(readings), { alpha: FAMILY_ALPHA, threshold })
   if (levels === undefined) return []
   return [{ kind: 'metric', name: MEMORY_GROWTH, ...levels, unit: 'bytes', per: 'minute' }]
 }
 
 type MemorySeries = NonNullable<MemberTrial['memory']>
+
+/**
+ * Between two collections, a steady member grows at the pace of its garbage. One that grows about as fast, and has not yet shrunk,
+ * may only be waiting for its first collection.
+ */
+function growthBeyondGarbage(readings: Sides<MemorySeries>): Sides<number> {
+  const steady = allOf(readings).filter((series) => growthPerMinute(series) === 0)
+  const garbage = steady.length > 0 ? median(steady.flatMap((series) => slopesOf(series, 1))) : 0
+  return mapSides(readings, (series) => {
+    const growth = growthPerMinute(series)
+    const hasShrunk = slopesOf(series, 1).some((slope) => slope < 0)
+    return hasShrunk || growth >= GARBAGE_RATIO_MAX * garbage ? growth : 0
+  })
+}
 
 /** The heap of a garbage-collected runtime grows for minutes even without a leak, so a leak must clearly exceed that normal growth. */
 function growthThreshold(readings: Sides<MemorySeries>): (lower: number) => number {
@@ -152,10 +167,13 @@ export function seemsToGrow(readings: Sides<MemorySeries>): boolean {
  */
 function growthPerMinute(series: MemorySeries): number {
   if (hasLevelledOff(series.map(([atS, value]) => ({ atS, value })))) return 0
-  const lag = Math.floor(series.length / 4)
-  const slopes = series.slice(lag).map(([atS, bytes], at) => {
+  return Math.max(0, median(slopesOf(series, Math.floor(series.length / 4))))
+}
+
+/** In bytes per minute, between each reading and the one that is `lag` readings later. */
+function slopesOf(series: MemorySeries, lag: number): number[] {
+  return series.slice(lag).map(([atS, bytes], at) => {
     const [beforeS = 0, before = 0] = series[at] ?? []
     return (60 * (bytes - before)) / (atS - beforeS)
   })
-  return Math.max(0, median(slopes))
 }

@@ -63,6 +63,19 @@ test('shrinking memory counts as no growth', () => {
   assert.deepEqual(changes(memory(99 * MIB, 0), memory(99 * MIB, -9 * MIB)), [])
 })
 
+test('a heap that has not been collected yet leaks only if it outgrows the garbage of the others', () => {
+  const heap = (kibPerReading: number, collectedEvery: number) => ({
+    memory: Array.from({ length: 34 }, (_, at) => [
+      at / 2,
+      7 * MIB + 1024 * kibPerReading * (at % collectedEvery),
+    ]),
+  })
+  assert.deepEqual(
+    [heap(22, 99), heap(44, 99)].map((candidate) => changes(heap(22, 12), candidate).length),
+    [0, 1],
+  )
+})
+
 test('system calls are listed by the size of their change', () => {
   const found = changes(calls({ a: 1, b: 9, c: 4 }), calls({ a: 2, b: 1, c: 7 }))
   assert.deepEqual(
