@@ -275,16 +275,14 @@ function namesWarning(
   hasMap: boolean,
   refusal: string | undefined,
 ): Finding | undefined {
+  if (hasMap) return undefined
   if (runtime === 'jvm') {
     return {
       code: 'java-unnamed',
-      message: hasMap
-        ? 'perf names only compiled Java methods: interpreted ones appear as Interpreter, and inlined ones as their caller'
-        : `Java method names are missing: ${refusal ?? 'the JVM wrote no perf map, which needs JDK 17'}`,
+      message: `Java method names are missing: ${refusal ?? 'the JVM wrote no perf map, which needs JDK 17'}`,
       advice: 'Use --backend async-profiler, which loads a library into the JVM.',
     }
   }
-  if (hasMap) return undefined
   if (runtime === 'python') {
     return {
       code: 'python-unnamed',
