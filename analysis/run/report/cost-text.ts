@@ -1,5 +1,6 @@
 /** The words and thresholds that a round trip's lead shares with that of the members' whole work. */
 
+import { sum } from 'simple-statistics'
 import type { TracedSites, TypicalWork, WorkCost } from '../../records/round-trip-steps.ts'
 import { withoutImportPath } from '../../stacks/code-origin.ts'
 import { briefName, roundedPercent } from '../../stacks/graph/wording.ts'
@@ -16,6 +17,7 @@ export type WorkLead = {
 /** Shares of the whole. `compare` could not confirm the removal of less than `first`, which is its default margin. */
 export const WORTH = { first: 0.05, further: 0.1, inAll: 0.1, most: 0.5 }
 const LEADS_MAX = 2
+const PART_FOR_WHOLE = 2 / 3
 /** One cost with fewer samples may be chance. With fewer in all, a cost of a tenth would have that few. */
 export const SAMPLES = { ofCost: 8, toRank: 80 }
 const BARE_CALL = /system call/
@@ -26,7 +28,7 @@ export function workLeads(work: TypicalWork, whole: string, traced: Sources): Wo
   const ofWork = (share: number): string => `${roundedPercent(share)} of ${whole}`
   // A system call without its caller is no place to edit.
   const costs = work.costs.filter((cost) => cost.function || !BARE_CALL.test(cost.activity ?? ''))
-  const ofCosts = costs.map((cost) => ({
+  const ofCosts = withFunctionsJoined(costs).map((cost) => ({
     share: cost.share,
     text: cost.function
       ? `${ofWork(cost.share)} is ${costText(cost.function, cost, traced)}`
@@ -43,6 +45,17 @@ export function workLeads(work: TypicalWork, whole: string, traced: Sources): Wo
   return [...ofCosts, ...(isLoopAlone ? [ofLoop] : [])].filter(
     ({ share }) => share * work.samples >= SAMPLES.ofCost,
   )
+}
+
+/** A function's own time and its activities, such as logging, count together unless one of them has most of its time. Largest first. */
+function withFunctionsJoined(costs: readonly WorkCost[]): WorkCost[] {
+  return [...Map.groupBy(costs, (cost) => cost.function?.name ?? cost).values()]
+    .flatMap((parts): WorkCost[] => {
+      const share = sum(parts.map((part) => part.share))
+      const [{ activity, call, ...largest }] = parts as [WorkCost]
+      return largest.share >= PART_FOR_WHOLE * share ? parts : [{ ...largest, share }]
+    })
+    .sort((one, other) => other.share - one.share)
 }
 
 /** The largest leads, and then context, which also gets a sentence if it outweighs them. */

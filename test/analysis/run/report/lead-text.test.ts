@@ -48,6 +48,15 @@ test('logging is named with its caller and file, also on a busy machine', () => 
     )
 })
 
+test('a function is ranked by its own time and its activities together', () => {
+  const costs = [
+    { function: { name: 'receive' }, share: 0.12 },
+    { ...LOGGING, share: 0.09 },
+    { function: HANDLE, call: 'print', share: 0.08 },
+  ]
+  assert.match(saidOf({}, { costs }), /^17 % of the peer's work is in Peer\.handle \(\S+\)\. 12 %/)
+})
+
 test('a hand-over costs the timed gap, and its share of the timed work', () => {
   const times = { running: 80, asleep: 30, handOver: 30 }
   assert.match(saidOf(times, { schedulingShare: 0.25 }), /hand-over costs about 50 µs/)
