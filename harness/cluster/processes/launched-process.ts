@@ -86,6 +86,7 @@ export interface ProcessObserver {
 export const READY_DEADLINE_MS = 30_000
 const PROBLEMS_KEPT_MAX = 5
 const LAST_LINES = 5
+const DEADLINE_STEP_MS = 250
 const OUTPUT_CHARS_MAX = 1000
 /** Enough for a crash report with the stacks of many threads. */
 const LOG_LINES_KEPT = 1000
@@ -339,13 +340,18 @@ export class LaunchedProcess {
   /** Resolves when every agent of the process listens. */
   async ready(defaultDeadlineMs = READY_DEADLINE_MS): Promise<void> {
     const deadlineMs = this.program.adapted?.adapter.timeoutMs ?? defaultDeadlineMs
-    using _deadline = setTimeout(async () => {
+    // Steps are counted instead of time, because a harness that is short of CPU sees a member's port late.
+    const stepMs = Math.min(deadlineMs, DEADLINE_STEP_MS)
+    let waitedMs = 0
+    using _deadline = setInterval(async () => {
+      waitedMs += stepMs
+      if (waitedMs < deadlineMs) return
       if (this.#eventWatch?.state === 'listening') await this.#eventWait
       const missing = this.addresses.filter((address) => !this.#readyAgents.has(address))
       this.#becameReady.reject(
         this.#failure(`agent ${missing.join(', ')} was not ready within ${deadlineMs / 1000} s`),
       )
-    }, deadlineMs)
+    }, stepMs)
     using _notice = setTimeout(() => {
       const waits = { deadlineMs, eventWaitMs: this.#eventWaitMs }
       const note = waitingNote(this.program, this.name, this.#plainLog[0], waits)

@@ -214,3 +214,13 @@ test('the end of a process is reported after all of its output has been read', a
   assert.equal(afterEnd, 0)
   assert.ok(killedAtNs <= (agent.exit?.atNs ?? 0))
 })
+
+test('a stall of the harness does not use up the deadline', async () => {
+  const agent = await LaunchedProcess.start(await options('silent'), NOBODY)
+  const ready = agent.ready(750)
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 800)
+  const resumedAtMs = performance.now()
+  await assert.rejects(ready, /was not ready/)
+  assert.ok(performance.now() - resumedAtMs > 400)
+  await agent.kill()
+})
