@@ -14,8 +14,6 @@ export type Load = {
   readonly bytes: number
   /** 0 where packets are not counted. */
   readonly packetsPerS: number
-  /** The share of all cores that is in use, by any program. */
-  readonly machineShare: number
 }
 
 /** The share of all cores that timed clusters may use. A probe then finds two idle cores in over half of the cases, so its median stands. */
@@ -32,8 +30,6 @@ const SHIELDED = { cpuShare: 0.5, blocks: { agent: 4, library: 2, other: 1 } }
 const MEMORY_SHARE_MAX = 0.5
 /** One event loop reads the output and the packets of all members. To check: `npm run bench -- compare --subject fixed`. */
 const HARNESS_MAX = { members: 128, packetsPerS: 3000 }
-/** Beside other work that keeps the cores this busy, an unshielded harness cannot sample many clusters. */
-const FULL_MACHINE = { share: 0.9, blocks: 2 }
 /** Each divides the next, so that rounds end at the looks. */
 export const ROUND_SIZES = [2 * FIRST_LOOK, FIRST_LOOK, 4, 2, 1] as const
 
@@ -65,7 +61,6 @@ function blocksCarried({ builds, runOptions }: Sides, load: Load): number {
     ...Object.values(builds).map(shieldedBlocksMax),
     blocksWithin(SHIELDED.cpuShare),
   )
-  const isExposed = !runOptions.shield && load.machineShare > FULL_MACHINE.share
   return Math.min(
     Math.max(
       blocksWithin(CPU_SHARE_MAX),
@@ -73,7 +68,6 @@ function blocksCarried({ builds, runOptions }: Sides, load: Load): number {
       runOptions.shield ? withShield : 0,
     ),
     (MEMORY_SHARE_MAX * readAvailableBytes()) / load.bytes,
-    isExposed ? FULL_MACHINE.blocks : Number.POSITIVE_INFINITY,
   )
 }
 
@@ -85,7 +79,7 @@ function shieldedBlocksMax({ program }: Sides['builds']['base']): number {
 }
 
 /** The load that these runs have had. Undefined unless each has its CPU use and memory. */
-export function loadOf(records: readonly RunRecord[], machineShare: number): Load | undefined {
+export function loadOf(records: readonly RunRecord[]): Load | undefined {
   const isKnown = ({ cpu, memory }: RunRecord): boolean =>
     cpu.perAgent !== null && memory.rssBytesPerAgent !== null
   if (records.length === 0 || !records.every(isKnown)) return undefined
@@ -95,6 +89,5 @@ export function loadOf(records: readonly RunRecord[], machineShare: number): Loa
     cores: ofBlock(({ cpu }) => cpu.perAgent),
     bytes: ofBlock(({ memory }) => memory.rssBytesPerAgent),
     packetsPerS: ofBlock(({ traffic }) => traffic?.packetsPerMemberPerSecond),
-    machineShare,
   }
 }

@@ -166,8 +166,8 @@ async function tryRound(
   )
   // After an early interruption, no run has begun or ended.
   watch()
-  const { machineShare } = await admitted
-  const load = loadOf(recordsOf(round), machineShare)
+  await admitted
+  const load = loadOf(recordsOf(round))
   return { choice, pairing, round, load, attempts }
 }
 

@@ -98,7 +98,7 @@ test('a window is short or left early only if the median is what is asked', () =
   assert.equal(goal('undecided', {}, { defersTelemetry: true }), undefined)
 })
 
-const LIGHT = { cores: 0.001, bytes: 1, packetsPerS: 160, machineShare: 0.1 }
+const LIGHT = { cores: 0.001, bytes: 1, packetsPerS: 160 }
 const using = (share: number) => ({ cores: share * availableParallelism() })
 const LIBRARY = { program: { isBuiltIn: true } }
 const JVM = { program: { isBuiltIn: true, warmupMs: 20_000 } }
@@ -109,8 +109,6 @@ for (const [name, load, blocks, options = {}, build = FIXED_INTERVAL] of [
   ['of members that send very many packets', { packetsPerS: 1000 }, 2],
   ['that each use 6 % of the machine', using(0.06), 4],
   ['that would not fit into memory', { bytes: 2 ** 50 }, 1],
-  ['beside work that keeps every core busy', { machineShare: 1 }, 2],
-  ['beside such work, if they are shielded', { machineShare: 1 }, 16, { shield: true }],
   ['of busy, shielded agents', using(0.12), 4, { shield: true }, AGENT],
   ['of a busy, shielded library', using(0.2), 2, { shield: true }, LIBRARY],
   ['of a busy, shielded JVM', using(0.2), 1, { shield: true }, JVM],
