@@ -1,5 +1,7 @@
 /** Chooses the kind of request whose response time is the RTT, where members also send others, such as state syncs. */
+
 import { mean, median } from 'simple-statistics'
+import { UNKNOWN_MEMBER } from '../../records/traffic.ts'
 import { followsTimer, gapsOf, randomBesideRotation } from './background-requests.ts'
 import { PAIRS_MIN } from './inferred-cycle.ts'
 import { isAbout } from './match-kinds.ts'
@@ -65,6 +67,8 @@ function areForms(a: Exchange, b: Exchange): boolean {
   const senders = new Set(a.requests.map(({ from }) => from))
   if (!b.requests.some(({ from }) => senders.has(from))) return true
   if (Math.abs(sizeOf(a) - sizeOf(b)) > SIZE_STEP_MAX || !haveSimilarDelays([a, b])) return false
+  // A sender's own address passes for a type where the packets do not show who sent them.
+  if (senders.has(UNKNOWN_MEMBER)) return true
   const inA = new Set(a.requests)
   const bySender = Map.groupBy(requestsOf([a, b]), ({ from }) => from)
   const changesOnce = (sent: readonly Message[]): boolean =>

@@ -69,3 +69,16 @@ test('heartbeats, and messages that name no member, give no cycles', () => {
     [],
   )
 })
+
+test("the sender's address in a request does not divide its kind", () => {
+  const cycles = inferred((prober, target, socket) =>
+    MEMBERS.slice(0, 1 + MEMBERS.indexOf(prober)).flatMap((sender, at): Message[] => {
+      const own = socket.replace(':40', `:4${at}`)
+      return [
+        [own, target, `\x01${sender}`],
+        [target, own, '\x02'],
+      ]
+    }),
+  )
+  assert.equal(cycles.length, 300)
+})
