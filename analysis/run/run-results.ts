@@ -33,12 +33,14 @@ export function resultsOfRun(record: RunRecord): RunResults {
     !hasCrashes && assessRun(record, ['cycles-partial', 'probe-unproven']).length === 0
   const hasOtherOutcomes =
     !!outcomes?.unread || !!outcomes?.unanswered || errorsIn(outcomes).length > 0
+  // Requests without a timer have outcomes, but no count of timeouts.
+  const hasNoTimeout = timedOut === null ? !!outcomes?.replies.length : timedOut === 0 && !!sent
   const healings = !hasCrashes && reportedStates(record).failures ? healingsOf(faults) : undefined
   return {
     hasFigures: Boolean(record.rtt?.count || record.traffic?.packetsPerMemberPerSecond),
     areUpdatesDelivered: Boolean(updates) && updateProblems(record).length === 0,
     areCrashesDetected: hasCrashes && detection.every(({ allDeadS }) => allDeadS !== null),
-    areProbesAnswered: timedOut === 0 && !!sent && seesAllProbes && !hasOtherOutcomes,
+    areProbesAnswered: hasNoTimeout && seesAllProbes && !hasOtherOutcomes,
     ruledOut: falsePositivesRuledOut(record),
     interruptions: interruptionsOf(record),
     healings: healings?.agreedAfterS !== undefined && healings.never === 0 ? healings : undefined,

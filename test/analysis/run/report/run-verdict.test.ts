@@ -18,6 +18,15 @@ describe('the verdict', () => {
     assert.equal(subjectOf(steady), '4 swimbench agents, steady, 30 s, preset default')
   })
 
+  test('says that requests without a timer were answered, if their outcomes show it', () => {
+    const probes = { ...steady.probes, sent: null, timedOut: null }
+    const replies = [{ type: { request: '', words: [] }, bytes: 8, count: 120 }]
+    const textWith = (unread: number): string =>
+      runVerdict({ ...steady, probes, outcomes: { replies, unanswered: 0, unread } }).text
+    assert.match(textWith(0), /every probe answered/)
+    assert.doesNotMatch(textWith(1), /answered/)
+  })
+
   test('has no tick when UDP was blocked, although TCP answered every probe', () => {
     const blocked = { ...faultOf('cut', '127.0.0.1:9001', 1), protocol: 'udp' }
     assert.equal(runVerdict({ ...steady, faults: [blocked] }).tone, 'attention')
