@@ -3,12 +3,12 @@
  * port without an owner may still be taken.
  */
 
-import { readdir, readFile, readlink } from 'node:fs/promises'
+import { open, readdir, readFile, readlink } from 'node:fs/promises'
 import { findProgram } from './command.ts'
 import { maskCommand, rememberSecrets } from './credentials.ts'
 import { listSockets } from './lsof.ts'
 import { hasProc, listPids, readCommandLine } from './process-info.ts'
-import { type BoundSocket, socketsIn } from './socket-table.ts'
+import { type BoundSocket, hasConnection, socketsIn } from './socket-table.ts'
 
 export type PortOwner = {
   readonly pid: number
@@ -26,6 +26,7 @@ export type Holder = {
 const TABLES = ['udp', 'udp6', 'tcp', 'tcp6']
 /** A table of TCP sockets takes milliseconds to read, even an empty one, because the kernel searches those of all namespaces. */
 const WITHOUT_TCP = /^sockets: used [1-9].*^TCP: inuse 0 orphan \d+ tw 0 .*^TCP6: inuse 0$/ms
+const TABLE_CHUNK_BYTES = 1024
 const COMMAND_CHARS_MAX = 120
 const SWITCH_ENTRY = /\/harness\/network\/switch\/main\.[jt]s\0(?!loopback)/
 
@@ -41,15 +42,42 @@ export function canSeeSockets(): boolean {
 }
 
 /** Every socket that is bound to a port in a process's network namespace, by default this process's. */
-export async function boundSockets(pid: number | 'self' = 'self'): Promise<BoundSocket[]> {
+export function boundSockets(pid: number | 'self' = 'self'): Promise<BoundSocket[]> {
+  return readTables(pid, (path) => readFile(path, 'utf8'))
+}
+
+/** Those without TCP's connections. Members that open one for each message leave thousands, which take seconds to list. */
+export async function listenersOf(pid: number | 'self'): Promise<BoundSocket[]> {
+  return (await readTables(pid, untilConnections)).filter(({ isListening }) => isListening)
+}
+
+async function readTables(
+  pid: number | 'self',
+  readTcp: (path: string) => Promise<string>,
+): Promise<BoundSocket[]> {
   if (!hasProc()) return listSockets()
-  const textOf = (file: string): Promise<string> =>
-    readFile(`/proc/${pid}/net/${file}`, 'utf8').catch(() => '')
+  const textOf = (file: string): Promise<string> => {
+    const path = `/proc/${pid}/net/${file}`
+    return (file.startsWith('tcp') ? readTcp(path) : readFile(path, 'utf8')).catch(() => '')
+  }
   const counts = (await Promise.all(['sockstat', 'sockstat6'].map(textOf))).join('')
   const tables = WITHOUT_TCP.test(counts) ? TABLES.filter((one) => one.startsWith('udp')) : TABLES
   const read = async (table: string): Promise<BoundSocket[]> =>
     socketsIn(await textOf(table), table.startsWith('udp') ? 'udp' : 'tcp')
   return (await Promise.all(tables.map(read))).flat()
+}
+
+/** The kernel lists the listeners first. */
+async function untilConnections(path: string): Promise<string> {
+  await using file = await open(path)
+  const buffer = Buffer.alloc(TABLE_CHUNK_BYTES)
+  let text = ''
+  while (!hasConnection(text)) {
+    const { bytesRead } = await file.read(buffer)
+    if (bytesRead === 0) break
+    text += buffer.toString('latin1', 0, bytesRead)
+  }
+  return text
 }
 
 /** A network namespace, and one of the processes in it. */

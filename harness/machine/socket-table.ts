@@ -39,6 +39,11 @@ export function socketsIn(table: string, protocol: 'udp' | 'tcp'): BoundSocket[]
     })
 }
 
+/** Whether the beginning of a TCP table has a socket that does not listen. */
+export function hasConnection(table: string): boolean {
+  return new RegExp(`^ *\\d+: \\S+ \\S+ (?!${LISTENING})\\w\\w `, 'm').test(table)
+}
+
 /** Formats an address as `127.0.0.1:9000` or `[::1]:9000`. */
 export function addressOf({ host, port }: Pick<BoundSocket, 'host' | 'port'>): string {
   return formatAddress(host, port)

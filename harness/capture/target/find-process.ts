@@ -14,6 +14,7 @@ import {
   hasAddress,
   heldBy,
   holdersOf,
+  listenersOf,
   type OtherNetwork,
   otherNetworks,
 } from '../../machine/port-owner.ts'
@@ -66,9 +67,7 @@ export async function findByPid(
     )
   }
   requireInspectable(info)
-  const listeningSockets = (await heldBy(info.pid, await boundSockets(info.pid))).filter(
-    (one) => one.isListening,
-  )
+  const listeningSockets = await heldBy(info.pid, await listenersOf(info.pid))
   if (targetAddress === undefined) return { ...info, address: addressAmong(listeningSockets) }
   const matchingSockets = socketsAt(listeningSockets, targetAddress)
   if (matchingSockets.length > 0) return { ...info, address: addressAmong(matchingSockets) }

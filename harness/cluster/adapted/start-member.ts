@@ -55,7 +55,12 @@ export async function startMember(launch: Launch): Promise<StartedMember> {
   )
   const started = await start(speaksContract(adapter) ? command : withStderr(command))
   const listens = (signal: AbortSignal): Promise<void> =>
-    untilListening(access.member, launch.isRemote ? undefined : started.pid, signal)
+    untilListening(
+      access.member,
+      launch.isRemote ? undefined : started.pid,
+      launch.toldPorts !== undefined,
+      signal,
+    )
   const drive = (listener: AdaptedListener): AdaptedMember => {
     const adapted = new AdaptedMember(adapter, access, directory, listener)
     if (!speaksContract(adapter) && adapter.ready === undefined && adapter.poll === undefined)

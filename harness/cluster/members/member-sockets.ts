@@ -1,7 +1,7 @@
 /** Reads where a local member listens, and how many packets it has sent to its own host. */
 import { isLoopback } from '../../../analysis/readers/member-labels.ts'
 import { hostOf, portOf } from '../../../analysis/readers/packets/address.ts'
-import { boundSockets, heldBy } from '../../machine/port-owner.ts'
+import { heldBy, listenersOf } from '../../machine/port-owner.ts'
 import { readText } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 import type { BoundSocket } from '../../machine/socket-table.ts'
@@ -33,10 +33,9 @@ async function readSockets(
   { address, process }: Member,
   hasHighPorts: boolean,
 ): Promise<MemberSockets> {
-  const inNetwork = (await boundSockets(process.pid)).filter(
-    ({ isListening, port, peer }) =>
-      isListening &&
-      (port < EPHEMERAL_PORT_MIN || port === portOf(address) || (hasHighPorts && !peer)),
+  const inNetwork = (await listenersOf(process.pid)).filter(
+    ({ port, peer }) =>
+      port < EPHEMERAL_PORT_MIN || port === portOf(address) || (hasHighPorts && !peer),
   )
   if (isLoopback(hostOf(address))) {
     const held = await Promise.all(pidsOfTree(process.pid).map((pid) => heldBy(pid, inNetwork)))

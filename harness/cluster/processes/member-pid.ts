@@ -1,7 +1,7 @@
 /** Finds the process that is the member, which may be a descendant of the command that started it. */
 import { plural } from '../../../analysis/formatting/format.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
-import { boundSockets, heldBy } from '../../machine/port-owner.ts'
+import { heldBy, listenersOf } from '../../machine/port-owner.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 
 /** A member that runs on this machine and is already listening. */
@@ -13,7 +13,7 @@ type Listening = { readonly address: string; readonly process: { readonly pid: n
  */
 export async function memberPid({ address, process }: Listening): Promise<number | undefined> {
   const port = Number(address.split(':').at(-1))
-  const bound = await boundSockets(process.pid)
+  const bound = await listenersOf(process.pid)
   const sockets = bound.filter((one) => one.port === port)
   for (const pid of pidsOfTree(process.pid).toReversed()) {
     // A program may choose its port itself.

@@ -57,7 +57,9 @@ export async function findAddresses(
   let seeds: string[] = []
   for (let index = 0; index < count; index++) {
     if (index > 0) await cluster.join({ seeds })
-    if (!(await untilListening(cluster, signal))) return undefined
+    // After a member with only a high port, no other is expected.
+    const highMs = seeds.some((one) => portOf(one) >= EPHEMERAL_PORT_MIN) ? 0 : HIGH_PORT_MS
+    if (!(await untilListening(cluster, highMs, signal))) return undefined
     if (index > 0) continue
     const [first = ''] = await addressesOf(cluster.slots)
     if (count === 1) seeds = first === '' ? [] : [first]
@@ -70,7 +72,11 @@ export async function findAddresses(
 }
 
 /** Waits for the newest member. */
-async function untilListening(cluster: ProcessCluster, signal: AbortSignal): Promise<boolean> {
+async function untilListening(
+  cluster: ProcessCluster,
+  highMsMin: number,
+  signal: AbortSignal,
+): Promise<boolean> {
   let highMs = 0
   for (let leftMs = READY_DEADLINE_MS; leftMs > 0; leftMs -= POLL_MS) {
     await waitFor(POLL_MS, signal)
@@ -79,7 +85,7 @@ async function untilListening(cluster: ProcessCluster, signal: AbortSignal): Pro
     const socket = await gossipSocketOf(cluster.slots.at(-1) as Slot)
     if (socket === undefined) continue
     highMs += POLL_MS
-    if (socket.port < EPHEMERAL_PORT_MIN || highMs >= HIGH_PORT_MS) return true
+    if (socket.port < EPHEMERAL_PORT_MIN || highMs >= highMsMin) return true
   }
   return false
 }

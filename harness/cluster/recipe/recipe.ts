@@ -5,6 +5,7 @@ import type { Loopback } from '../../../analysis/records/traffic.ts'
 import { DEFAULT_BASE_PORT } from '../../machine/ports.ts'
 import { LAN, LOCALHOST } from '../../network/lan.ts'
 import type { FirstSeed, MemberProgram } from '../../subjects/implementation.ts'
+import { EPHEMERAL_PORT_MIN } from '../members/member-sockets.ts'
 
 /** An adapter says all of this itself, so its recipe is empty. */
 export type Recipe = {
@@ -43,6 +44,9 @@ export type Needs = {
 
 /** The copies of a program share its `observed`, and with that its recipe. */
 export type Program = Pick<MemberProgram, 'typedCommand' | 'observed'>
+
+/** High ports that are further apart were chosen by the kernel, and only name their members. */
+const OWN_STEP_MAX = 100
 
 const settled = new WeakMap<object, Recipe>()
 
@@ -98,10 +102,12 @@ export function addressingOf({ ports, ownAddresses: own }: Recipe): Addressing {
   if (own === undefined || own === 'unknown')
     return { step, ...(first !== undefined && { ports: toldPorts }) }
   const [last = 0, previous = last] = own.map(portOf).toReversed()
+  const isRandom = last >= EPHEMERAL_PORT_MIN && Math.abs(last - previous) > OWN_STEP_MAX
+  const distance = isRandom ? 1 : last - previous
   return {
     step,
     toldPorts,
-    ports: (index) => own.map(portOf)[index] ?? last + (last - previous) * (index - own.length + 1),
+    ports: (index) => own.map(portOf)[index] ?? last + distance * (index - own.length + 1),
     hosts: (index) => own.map(hostOf)[index],
   }
 }

@@ -20,6 +20,8 @@ type Owner = { readonly name: string; readonly seenMs: number }
 export const OTHER_PROGRAM = 'another program'
 /** An owner is remembered after its socket has closed, for the packets that are still unread or that end a connection. */
 const REMEMBERED_MS = 2000
+/** Members that open a connection for each message fill the tables with closed ones. The time beyond the usual gets this share of a core. */
+const READING = { usualMs: 10, coreShare: 0.03 }
 /** The hosts of the sockets that receive each family's packets. The kernel prefers the later ones. */
 const RECEIVING_HOSTS = [
   { isIpv6: false, host: LOCALHOST, hosts: ['::', '0.0.0.0', FIRST_HOST, LOCALHOST] },
@@ -46,6 +48,7 @@ export class PortOwners {
   #inodes = ''
   /** The time of that reading. Undefined if the members' processes have changed since. */
   #readMs: number | undefined
+  #pausedUntilMs = 0
 
   constructor(source: SocketSource = PROC) {
     this.#source = source
@@ -89,6 +92,7 @@ export class PortOwners {
 
   /** The socket tables are costly to read, so with `onlyIfChanged` that is left out unless members have new sockets. */
   refresh(nowMs: number, onlyIfChanged = false): void {
+    if (nowMs < this.#pausedUntilMs) return
     // Descriptors come first. In the other order, a member's socket that closed in between would seem another program's.
     const memberByInode = new Map<string, string>()
     for (const [member, pids] of this.#pidsByMember)
@@ -98,7 +102,10 @@ export class PortOwners {
     if (onlyIfChanged && inodes === this.#inodes) return
     this.#inodes = inodes
     this.#readMs = nowMs
+    const before = process.cpuUsage()
     const sockets = this.#source.sockets()
+    const { user, system } = process.cpuUsage(before)
+    this.#pausedUntilMs = nowMs + ((user + system) / 1000 - READING.usualMs) / READING.coreShare
     for (const { host, port, inode } of sockets) {
       const member = this.#memberAt({ host, port })
       if (member !== undefined && !memberByInode.has(inode) && this.#mayHold(member, inode))

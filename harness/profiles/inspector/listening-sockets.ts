@@ -1,15 +1,15 @@
 /** The TCP sockets on which a process listens. One of them is its inspector, while that is open. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isWildcard } from '../../../analysis/readers/member-labels.ts'
-import { boundSockets, heldBy } from '../../machine/port-owner.ts'
+import { heldBy, listenersOf } from '../../machine/port-owner.ts'
 import { addressOf, type BoundSocket } from '../../machine/socket-table.ts'
 
 export const OPEN_MS_MAX = 5000
 export const POLL_MS = 10
 
 export async function listeningSockets(pid: number): Promise<BoundSocket[]> {
-  const sockets = await heldBy(pid, await boundSockets(pid))
-  return sockets.filter(({ protocol, isListening }) => protocol === 'tcp' && isListening)
+  const sockets = await heldBy(pid, await listenersOf(pid))
+  return sockets.filter(({ protocol }) => protocol === 'tcp')
 }
 
 /** The `host:port` at which a socket is reached from its own network namespace. */

@@ -12,7 +12,7 @@ import type { Profile } from '../../../analysis/stacks/profile.ts'
 import { isGzip } from '../../capture/capture-bytes.ts'
 import type { LaunchedProcess } from '../../cluster/processes/launched-process.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
-import { boundSockets, heldBy } from '../../machine/port-owner.ts'
+import { heldBy, listenersOf } from '../../machine/port-owner.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 import { NEVER, waitFor } from '../../machine/wait.ts'
 import type { Adapter } from '../../subjects/adapter.ts'
@@ -124,9 +124,7 @@ async function whenListening(fetch: () => Promise<Buffer>, signal: AbortSignal):
 
 /** With port 0, the member's only TCP port besides that for gossip. A port that the member does not hold is never used. */
 async function listeningPort({ pid, addresses }: LaunchedProcess, port: number): Promise<number> {
-  const sockets = (await boundSockets(pid)).filter(
-    (one) => one.protocol === 'tcp' && one.isListening,
-  )
+  const sockets = (await listenersOf(pid)).filter((one) => one.protocol === 'tcp')
   const held = await Promise.all(pidsOfTree(pid).map((one) => heldBy(one, sockets)))
   const ports = new Set(held.flat().map((one) => one.port))
   if (ports.has(port)) return port

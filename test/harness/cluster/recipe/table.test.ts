@@ -78,4 +78,5 @@ test('members beyond those whose ports were read continue their sequence', () =>
   }
   assert.deepEqual(portsOf(1337), [1337, 1337, 9030])
   assert.deepEqual(portsOf(7000, 9010, 9020), [7000, 9030, 9030])
+  assert.deepEqual(portsOf(65_000, 33_000, 60_000), [65_000, 60_001, 9030])
 })

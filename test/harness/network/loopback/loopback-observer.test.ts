@@ -192,3 +192,10 @@ test('the socket tables are not read again for packets between known sockets', (
   for (let count = 0; count < 3; count++) take(udp(A, B), udp(B, A))
   assert.equal(machine.readings, 1)
 })
+
+test('socket tables that are slow to read are read seldom', (t) => {
+  t.mock.method(process, 'cpuUsage', () => ({ user: 0, system: 100_000 }))
+  const { machine, take } = observe()
+  for (let port = 41000; port < 41020; port++) take(tcp(at(port), B))
+  assert.equal(machine.readings, 1)
+})
