@@ -2,8 +2,14 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 
-/** A virtual environment, a configured CMake or Meson folder, and Cargo's `target`. */
-const MARKERS = ['pyvenv.cfg', 'CMakeCache.txt', 'meson-private', 'CACHEDIR.TAG']
+/** Those of venv, conda, and virtualenv before version 20. */
+const PYTHON_MARKERS = ['pyvenv.cfg', 'conda-meta', 'bin/activate_this.py']
+/** Also a configured CMake or Meson folder, and Cargo's `target`. */
+const MARKERS = [...PYTHON_MARKERS, 'CMakeCache.txt', 'meson-private', 'CACHEDIR.TAG']
+
+export function isPythonEnvironment(folder: string): boolean {
+  return PYTHON_MARKERS.some((name) => existsSync(join(folder, name)))
+}
 
 /** Those above the untracked files of a repository. A folder with a tracked file is the author's. */
 export function toolFoldersAmong(

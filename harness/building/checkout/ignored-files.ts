@@ -10,7 +10,7 @@ import { isBinaryExecutable } from '../../machine/files/read.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { listFiles } from '../../machine/git.ts'
 import { namesIn, unlessGone } from '../../machine/process-info.ts'
-import { foldersAbove, toolFoldersAmong } from '../../machine/tool-folders.ts'
+import { foldersAbove, isPythonEnvironment, toolFoldersAmong } from '../../machine/tool-folders.ts'
 import { readManifest } from '../libraries/checkout.ts'
 
 /** Paths are relative to the repository. */
@@ -110,7 +110,7 @@ async function kindOf(path: string, stats: Stats): Promise<Kind | undefined> {
   const has = (...names: string[]): boolean => names.some((one) => existsSync(join(path, one)))
   if (stats.isDirectory()) {
     const isVendored = /\/(?:vendor(?:\/bundle)?|deps)$/.test(path) && has(...VENDORING)
-    if (name === 'node_modules' || isVendored || has('pyvenv.cfg', 'conda-meta')) return 'packages'
+    if (name === 'node_modules' || isVendored || isPythonEnvironment(path)) return 'packages'
     if (has('.rustc_info.json') || (name === 'target' && has('../Cargo.toml')))
       return 'cargoTargets'
     if (readManifest(path, '.gitignore').startsWith('# Created by swimbench')) return undefined

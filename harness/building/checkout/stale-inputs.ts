@@ -5,6 +5,7 @@ import { shellWord } from '../../../analysis/formatting/shell-word.ts'
 import { CODE_FILE, COMPILED, type ExecutedFile } from '../../../analysis/records/executed.ts'
 import { UserError } from '../../machine/errors.ts'
 import { isRegular, isWithin } from '../../machine/files/read.ts'
+import { isPythonEnvironment } from '../../machine/tool-folders.ts'
 import { readManifest } from '../libraries/checkout.ts'
 import { UnmeasurableError } from './build-checkout.ts'
 import type { BuiltProject } from './build-project.ts'
@@ -43,7 +44,7 @@ export function requireOwnPackages(
   const [changed] = differing
   if (changed === undefined || differing.some((path) => reads.has(path) || used.includes(path)))
     return
-  const venv = shown.find((path) => isRegular(join(repository, path, 'pyvenv.cfg')))
+  const venv = shown.find((path) => isPythonEnvironment(join(repository, path)))
   throw new UnmeasurableError(
     `the change cannot be measured: ${name} has another ${changed} than yours, and would run with your packages`,
     {

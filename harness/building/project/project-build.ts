@@ -11,6 +11,7 @@ import { isRegular } from '../../machine/files/read.ts'
 import { askGit } from '../../machine/git.ts'
 import { jsonObject } from '../../machine/json-object.ts'
 import { isNamedNode, isNodeExecutable } from '../../machine/node-executable.ts'
+import { isPythonEnvironment } from '../../machine/tool-folders.ts'
 import { withoutShell } from '../../subjects/command-line.ts'
 import { programName } from '../../subjects/program-name.ts'
 import { isFolder } from '../../subjects/project-folder.ts'
@@ -228,7 +229,7 @@ function programFiles(words: readonly string[], root: string): string[] {
 
 /** Its interpreter, or a script that pip has written, is no output of the project's build. */
 export function isOfVirtualEnvironment(path: string): boolean {
-  return ['pyvenv.cfg', 'conda-meta'].some((name) => existsSync(join(path, '../..', name)))
+  return isPythonEnvironment(join(path, '../..'))
 }
 
 function isInside(root: string, path: string): boolean {

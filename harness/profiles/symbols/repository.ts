@@ -2,7 +2,7 @@
  * The author's code is what lies in their repository. A frame is placed there by its script, its shared object, the source of its
  * class or the module of its Go package. Those of a C, C++ or Rust executable keep the origin that `own-code.ts` found in it.
  */
-import { existsSync, readlinkSync } from 'node:fs'
+import { readlinkSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, relative } from 'node:path'
 import {
   cxxOrigin,
@@ -16,6 +16,7 @@ import { regroup } from '../../../analysis/stacks/merge-profiles.ts'
 import type { Frame, Profile } from '../../../analysis/stacks/profile.ts'
 import { checkoutAround, isWithin } from '../../machine/files/read.ts'
 import { readText, unlessGone } from '../../machine/process-info.ts'
+import { isPythonEnvironment } from '../../machine/tool-folders.ts'
 import { filesIn, findDefinitions } from './find-definitions.ts'
 
 /** Says whether a frame lies in the repository. Undefined for a frame of another language, or if the repository has no code in that language. */
@@ -23,7 +24,6 @@ type Test = (frame: Frame) => boolean | undefined
 
 /** Folders in which tools put other people's code. */
 const INSTALLED = /(?:^|\/)(?:\.[^/]+|node_modules|site-packages|vendor|_deps|vcpkg_installed)\//
-const ENVIRONMENT_MARKERS = ['pyvenv.cfg', 'conda-meta']
 const C_SOURCE = /\.(?:c|cc|cpp|h|hpp)(?::|$)/
 const CGO_CALL = 'runtime.cgocall'
 const JVM_SOURCE = /\.(?:java|kt|scala)$/
@@ -76,7 +76,7 @@ function ownFunctionsInGo(frames: readonly Frame[], roots: readonly string[]): S
 function isAuthorsFile(root: string, path: string): boolean {
   if (!isWithin(root, path) || INSTALLED.test(relative(root, path))) return false
   for (let folder = dirname(path); folder.length > root.length; folder = dirname(folder))
-    if (ENVIRONMENT_MARKERS.some((name) => existsSync(join(folder, name)))) return false
+    if (isPythonEnvironment(folder)) return false
   return true
 }
 

@@ -140,6 +140,7 @@ const BUILDS = [
     '(test -e out/build.ninja || meson setup -Dbuildtype=release --native-file "$PWD"/a.ini --native-file b out .) && meson compile -C out',
   ],
   ['.venv/bin/gossip', { '.venv/pyvenv.cfg': '', Makefile: 'gossip:' }, undefined],
+  ['venv/bin/python', { 'venv/bin/activate_this.py': '', Makefile: 'python:' }, undefined],
   ['node out/member.js', { Makefile: 'out/member.js: member.ts\n' }, 'make out/member.js'],
   [
     'node dist/member.js',
