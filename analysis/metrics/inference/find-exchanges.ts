@@ -100,14 +100,15 @@ export function findExchanges(
  * field has then mixed several kinds, such as Pekko's heartbeats and handshakes.
  */
 function weightOf(exchange: Exchange, all: readonly Exchange[]): number {
-  const { pairs, replies, evidence, isEchoWeak } = exchange
+  const { pairs, replies } = exchange
   const askedCount = sum(all.map((one) => (one.replies === replies ? one.pairs.length : 0)))
   const askedShare = askedCount / replies.length
-  return (
-    (pairs.length + clearCount(pairs)) *
-    (1 + STRENGTH[isEchoWeak ? 'prompt-reply' : evidence]) *
-    askedShare
-  )
+  return (pairs.length + clearCount(pairs)) * (1 + proofOf(exchange)) * askedShare
+}
+
+/** An echo that may be a clock proves no more than a prompt reply. */
+function proofOf({ evidence, isEchoWeak }: Exchange): number {
+  return STRENGTH[isEchoWeak ? 'prompt-reply' : evidence]
 }
 
 function requestKinds(all: readonly Exchange[]): (readonly Message[])[] {
@@ -140,16 +141,13 @@ function withoutOneWayReplies(candidates: readonly Exchange[]): Exchange[] {
 /** Gives each message to the exchange with the best claim to it. Gossip that accompanies a ping also precedes its ack. */
 function withoutRivals(candidates: readonly Exchange[]): Omit<Exchanges, 'typeOf'> {
   // The third message of a handshake follows a reply, which does not make that reply a request.
-  const follows = (
-    earlier: readonly Exchange[],
-    { requests, replies, evidence }: Exchange,
-  ): boolean =>
+  const follows = (earlier: readonly Exchange[], later: Exchange): boolean =>
     earlier.some(
       (other) =>
-        other.replies === requests &&
-        other.requests !== replies &&
-        STRENGTH[other.evidence] >= Math.max(STRENGTH['prompt-reply'], STRENGTH[evidence]) &&
-        other.pairs.length > requests.length / 2,
+        other.replies === later.requests &&
+        other.requests !== later.replies &&
+        STRENGTH[other.evidence] >= Math.max(STRENGTH['prompt-reply'], proofOf(later)) &&
+        other.pairs.length > later.requests.length / 2,
     )
   const openings = candidates.filter((one) => !follows(candidates, one))
   const ranked = candidates
