@@ -78,9 +78,14 @@ export function countsForVerdict(metric: MetricComparison, { bounded }: CompareO
 export function hasLargeChange(
   metric: Pick<MetricComparison, 'role' | 'scale' | 'blocks'>,
 ): boolean {
-  const { role, scale, blocks } = metric
-  const logRatios = blocks.map(({ change }) => Math.log1p(change))
-  return role === 'primary' && scale === 'ratio' && isLargeChange(logRatios)
+  return metric.role === 'primary' && changedByMuch(metric)
+}
+
+export function changedByMuch({
+  scale,
+  blocks,
+}: Pick<MetricComparison, 'scale' | 'blocks'>): boolean {
+  return scale === 'ratio' && isLargeChange(blocks.map(({ change }) => Math.log1p(change)))
 }
 
 /**

@@ -7,7 +7,7 @@ import {
   looksWorse,
   rulesOutRegression,
 } from '../../../analysis/compare/judgement/timing-rules.ts'
-import { compareSides } from '../../../analysis/compare/metrics/compare-sides.ts'
+import { changedByMuch, compareSides } from '../../../analysis/compare/metrics/compare-sides.ts'
 import { isNoisy } from '../../../analysis/compare/metrics/confirmation.ts'
 import { mayHideRise } from '../../../analysis/compare/tail/judge-tail.ts'
 import { tailPairs } from '../../../analysis/compare/tail/slow-shares.ts'
@@ -86,12 +86,18 @@ export function mayDecideWith({ timings, hasSuspicion }: Look, blocks: number): 
   )
 }
 
-/** Whether the primary metrics have shown a change, or have ruled out the margin while no row looks worse. */
+/**
+ * Whether the primary metrics have shown a change, or have ruled out the margin while no row looks worse. Unless the user has named them,
+ * a large and confirmed regression in another metric, such as CPU use, decides too, because no RTT could lift that ✗.
+ */
 export function isDecided(look: Look, failures: FailureCounts): boolean {
   const { timings, hasRegression, hasSuspicion } = look
   const settled = settle(timings, { failures })
   // More blocks cannot help once the failures have been attributed.
   if (timings.verdict !== 'inconclusive' && settled.failures?.blamed) return true
-  if (settled.verdict === 'regression' && hasRegression) return true
+  const isFarWorse =
+    timings.options.bounded !== undefined &&
+    timings.metrics.some((one) => one.verdict === 'regression' && changedByMuch(one))
+  if ((settled.verdict === 'regression' || isFarWorse) && hasRegression) return true
   return settled.verdict !== 'inconclusive' && !hasSuspicion
 }

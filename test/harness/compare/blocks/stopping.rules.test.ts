@@ -190,3 +190,33 @@ test('without an RTT, timing waits for a gain in CPU use that it has a hint of',
   }
   assert.deepEqual([0.985, 0.96, 0.8].map(reasonWith), ['decided', undefined, 'decided'])
 })
+
+test('a large rise in CPU use ends the timing in the second round, although the RTT is open', () => {
+  const run = (p50: number, perAgent: number) => ({
+    ...SAMPLE,
+    rtt: { ...SAMPLE.rtt, p50 },
+    cpu: { ...SAMPLE.cpu, perAgent },
+  })
+  const reasonWith = (count: number, ratio: number, criteria = {}) => {
+    const blocks = times(count, (block) => ({
+      block,
+      first: 'base',
+      problems: [],
+      base: run(1, 0.01),
+      candidate: run(noisy(block), 0.01 * ratio * (block % 2 ? 1.01 : 1 / 1.01)),
+    }))
+    const sequential = { looks: [8, 16, 40], alpha: 0.02 }
+    const set = { seed: 1, planned: 40, sequential, criteria, options: { isSized: true } }
+    const failures = { base: NO_FAILURES, candidate: NO_FAILURES }
+    return reasonToStop(set as never, { blocks, failures, elapsedMs: 0, blockMs: 1000 } as never)
+  }
+  assert.deepEqual(
+    [
+      reasonWith(8, 1.5),
+      reasonWith(16, 1.5),
+      reasonWith(16, 1.1),
+      reasonWith(16, 1.5, { primary: ['rtt.p50'] }),
+    ],
+    [undefined, 'decided', undefined, undefined],
+  )
+})
