@@ -69,7 +69,7 @@ export function causeOfDivided(
 ): SlowCause | undefined {
   const excessNs = lengthOf(trip) - (observations.usualRttNs ?? usual.rtt)
   // Timers wake all threads too, but a stopped process does not run in between.
-  const isUnbroken = trip.steps.some((step) => lengthOf(step) >= UNBROKEN_SHARE * excessNs)
+  const isUnbroken = trip.steps.some((step) => lengthOf(step) >= UNBROKEN_SHARE * lengthOf(trip))
   if (otherwise?.kind === 'pause' && (mayBeStopped || isUnbroken)) return otherwise
   if (otherwise?.kind === 'gc') return otherwise
   const isOutlier = excessNs >= Math.min(OUTLIER_NS_MIN, delayWorthExplainingNs(usual.rtt))

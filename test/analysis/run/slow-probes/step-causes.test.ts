@@ -7,7 +7,11 @@ import { LOCK, Peer, SCENE_NS, SLEEP, WORK } from '../../../support/thread-scene
 const LATE = '1 running 1030, 1 asleep 1120'
 const PREEMPTED = '1 running 30, 1 preempted 60, 1 running 1060, 1 asleep 1120'
 
-function causeOf(script, queuedUs = 0, { ackUs = 1100, usedNs = SCENE_NS, ...known } = {}) {
+function causeOf(
+  script,
+  queuedUs = 0,
+  { ackUs = 1100, usedNs = SCENE_NS, usualRttNs, ...known } = {},
+) {
   const peer = new Peer()
   const typical = new TypicalTrip()
   for (const trip of peer.usually()) typical.take(trip)
@@ -15,7 +19,7 @@ function causeOf(script, queuedUs = 0, { ackUs = 1100, usedNs = SCENE_NS, ...kno
   const trip = peer.answer(script, ackUs, { 1: queuedUs })
   const division = { trip, usual: typical.timesNs, otherwise: { kind: 'unknown' }, ...known }
   const probe = { prober: 'a', target: 'peer', sentNs: trip.fromNs, answerNs: 1000 * ackUs }
-  return causeOfDivided(probe, division, { throttlingOf: () => [] })
+  return causeOfDivided(probe, division, { throttlingOf: () => [], usualRttNs })
 }
 
 for (const [name, script, queuedUs, kind] of [
@@ -69,7 +73,12 @@ test('a member that was or may have been stopped is not called blocked', () => {
 
 test('a member that ran in the middle of a delay was not stopped', () => {
   const twoSleeps = SLEEP.replace('1 running 1060', '1 running 540, 1 asleep 560, 1 running 1060')
-  assert.equal(causeOf(twoSleeps, 0, { otherwise: { kind: 'pause' } }).kind, 'blocked')
+  // One sleep covers the excess if most round trips are slow.
+  for (const usualRttNs of [undefined, 700_000])
+    assert.equal(
+      causeOf(twoSleeps, 0, { otherwise: { kind: 'pause' }, usualRttNs }).kind,
+      'blocked',
+    )
 })
 
 test('running time that the kernel did not count as CPU time was stolen', () => {
