@@ -165,10 +165,10 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
     const measurable = primary.filter((id) => !isMostlySpoiled(comparedRuns(complete), id))
     const look = lookAt(complete, lookOptions(set, measurable))
     if (isDecided(look, failures)) return 'decided'
-    // A machine that allows no RTT leaves only a regression as a verdict. For a program without one, a gain in CPU use is one too.
-    const obstacle = rttPreventedBy(comparedRuns(complete), primary)
-    const awaitsGain = obstacle === 'program' && hintsAtGain(look)
-    if (obstacle && rulesOutWorse(look) && !awaitsGain) return 'decided'
+    // A gain is awaited only if there is a hint of one, and never on a machine that allows no RTT.
+    const awaitsGain =
+      hintsAtGain(look) && rttPreventedBy(comparedRuns(complete), primary) !== 'machine'
+    if (rulesOutWorse(look) && !awaitsGain) return 'decided'
     // A slow subject's last blocks are beyond the budget, and so must have a prospect.
     const isSlow = sequential.budgetMs === undefined && set.planned === DEFAULT_BLOCKS_MIN
     if (isSlow && !isSuspected(failures) && !mayDecideWith(look, 2 * set.planned)) return 'budget'
