@@ -1,11 +1,10 @@
 /** Measures one round: the blocks that start together, measure in the same window, and share one network process. */
 import { mean, sum } from 'simple-statistics'
-import { ALPHA } from '../../../analysis/compare/metrics/compare-metric.ts'
 import { gapFactors, type ProbedRun } from '../../../analysis/compare/metrics/probe-gaps.ts'
 import { LARGE_CHANGE } from '../../../analysis/compare/metrics/sequential.ts'
 import { plural } from '../../../analysis/formatting/format.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import { pairedEffect } from '../../../analysis/statistics/effect.ts'
+import { estimateMean } from '../../../analysis/statistics/student-t.ts'
 import { isParallel } from '../../measurements/block-run-options.ts'
 import {
   type Context,
@@ -162,10 +161,13 @@ function statusOf(running: Running<BlockTrial>, watch: RoundWatch, tracing?: Tra
   return `${tracing?.isReading ? TRACING_ACTIVITY : 'Collecting the results'}${soFar}.`
 }
 
-/** Gives no verdict, because stopping manually at a favourable interim result would produce false positives. */
+/**
+ * Gives no verdict, because stopping manually at a favourable interim result would produce false positives. Each run's progress calls it
+ * beside the timed members, so it must stay cheap.
+ */
 function changeText(logRatios: readonly number[]): string {
   if (logRatios.length < LARGE_CHANGE.blocks) return ''
-  const { estimate = 0, interval } = pairedEffect(logRatios, ALPHA, 0) ?? {}
+  const { mean: estimate = 0, interval } = estimateMean(logRatios) ?? {}
   const [change, low, high] = [estimate, ...(interval ?? [])].map((one) =>
     signedPercent(Math.expm1(one)),
   )

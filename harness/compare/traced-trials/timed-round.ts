@@ -1,9 +1,8 @@
 /** Has the clusters of a timed round traced after their window. */
 import { mean } from 'simple-statistics'
-import { ALPHA } from '../../../analysis/compare/metrics/compare-metric.ts'
 import { LARGE_CHANGE } from '../../../analysis/compare/metrics/sequential.ts'
 import { MARGINS } from '../../../analysis/judgement/margins.ts'
-import { pairedEffect } from '../../../analysis/statistics/effect.ts'
+import { estimateMean } from '../../../analysis/statistics/student-t.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 import type { Context, Plan } from '../../measurements/experiment/engine.ts'
 import { SIDES } from '../../measurements/side-names.ts'
@@ -88,7 +87,7 @@ function questionOf(all: readonly Lent[], watch: RoundWatch): Question {
   const [base, candidate] = SIDES.map((side) => seen.filter((run) => run.side === side))
   const baseS = base?.flatMap(({ medianS }) => medianS ?? []) ?? []
   const { logRatios } = watch
-  const { estimate = 0, interval } = pairedEffect(logRatios, ALPHA, 0) ?? {}
+  const { mean: estimate = 0, interval } = estimateMean(logRatios) ?? {}
   const isSlower =
     logRatios.length < LARGE_CHANGE.blocks
       ? estimate > LARGE_CHANGE.bound
