@@ -10,7 +10,7 @@ import type { Row, SideFinding } from '../../records/comparison.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { PairedRuns } from '../tail/slow-shares.ts'
 
-export const REPLIES_ROW = 'replies.share'
+const REPLIES_ROW = 'replies.share'
 
 /** Of the base's RTT. A longer ack is not that much faster by chance. */
 const HIDDEN_RATIO_MAX = 0.8

@@ -1,7 +1,6 @@
 /** Judges the finished blocks at a planned look: can further blocks still change the answer? */
 import { settle } from '../../../analysis/compare/judgement/comparison.ts'
 import { extraRowsOf } from '../../../analysis/compare/judgement/extra-rows.ts'
-import { REPLIES_ROW } from '../../../analysis/compare/judgement/replies.ts'
 import {
   hintsAtRegression,
   looksWorse,
@@ -12,6 +11,7 @@ import { isNoisy } from '../../../analysis/compare/metrics/confirmation.ts'
 import { mayHideRise } from '../../../analysis/compare/tail/judge-tail.ts'
 import { tailPairs } from '../../../analysis/compare/tail/slow-shares.ts'
 import type { FailureCounts } from '../../../analysis/judgement/failures/failed-runs.ts'
+import { heldExchange } from '../../../analysis/judgement/findings/held-exchange.ts'
 import type { CompareOptions, Comparison, Side } from '../../../analysis/records/comparison.ts'
 import type { SideName } from '../../measurements/side-names.ts'
 import { comparedRuns, type MeasuredBlock, runsOf } from './block-set.ts'
@@ -20,6 +20,8 @@ const TAIL_METRICS = ['rtt.p95', 'rtt.p99', 'rtt.mean']
 
 type Look = {
   readonly timings: Comparison
+  /** The candidate loses replies or sends another type, so no RTT can earn it a ✓. */
+  readonly hasBrokenExchange: boolean
   /** A row has regressed, and needs no later round to confirm it. */
   readonly hasRegression: boolean
   /** A row looks worse, or has a regression that a later round must confirm. */
@@ -43,17 +45,16 @@ export function lookAt(complete: readonly MeasuredBlock[], options: CompareOptio
     extraRows.some(looksWorse) &&
     regressed.length > 0 &&
     regressed.every(({ metric }) => TAIL_METRICS.includes(metric))
-  const lostReplies = extraRows.some(
-    ({ id, verdict }) => id === REPLIES_ROW && verdict === 'regression',
-  )
+  const exchange = heldExchange(comparedRuns(complete))?.state
   const hasRegression = isFirstRound
-    ? lostReplies || regressed.some((one) => !isNoisy(one, options))
+    ? exchange === 'fewer' || regressed.some((one) => !isNoisy(one, options))
     : isWorse && !awaitsRow
   const hints = timings.metrics.filter((one) => one.role === 'primary' && hintsAtRegression(one))
   const isTailOpen = !isWorse && mayHideRise(tailPairs(comparedRuns(complete)))
   const hasExtraSuspect = isTailOpen || extraRows.some(looksWorse)
   return {
     timings,
+    hasBrokenExchange: exchange === 'fewer' || exchange === 'other',
     hasRegression,
     hasSuspicion: (isWorse && !hasRegression) || hints.length > 0 || hasExtraSuspect,
     suspectsMoreThanMedian:
@@ -91,7 +92,8 @@ export function mayDecideWith({ timings, hasSuspicion }: Look, blocks: number): 
  * a large and confirmed regression in another metric, such as CPU use, decides too, because no RTT could lift that ✗.
  */
 export function isDecided(look: Look, failures: FailureCounts): boolean {
-  const { timings, hasRegression, hasSuspicion } = look
+  const { timings, hasBrokenExchange, hasRegression, hasSuspicion } = look
+  if (hasBrokenExchange) return true
   const settled = settle(timings, { failures })
   // More blocks cannot help once the failures have been attributed.
   if (timings.verdict !== 'inconclusive' && settled.failures?.blamed) return true

@@ -7,6 +7,7 @@ import { countFailures } from '../../../analysis/judgement/failures/run-failures
 import { heldExchange } from '../../../analysis/judgement/findings/held-exchange.ts'
 import { decideRun } from '../../../analysis/run/report/run-verdict.ts'
 import { seededRandom } from '../../../analysis/statistics/seeded-random.ts'
+import { reasonToStop } from '../../../harness/compare/blocks/stopping.ts'
 import { judgeComparison } from '../../../harness/compare/judge-sides.ts'
 import { measuredSides } from '../../../harness/compare/sides.ts'
 import { sampleRun } from '../../support/sample-run.ts'
@@ -161,4 +162,23 @@ test('a run says that every probe was answered only if none is unaccounted for',
     /answered/.test(decideRun(run(one)).sentence),
   )
   assert.deepEqual(claims, [true, false, false])
+})
+
+test('lost replies and replies of another type end the timing, although the RTT is open', () => {
+  const reasonWith = (candidate) => {
+    const blocks = times(BLOCKS, (block) => ({
+      block,
+      first: 'base',
+      problems: [],
+      base: run(),
+      candidate: run({ ...candidate, time: block % 2 ? 2 : 0.5 }),
+    }))
+    const set = { ...SET, planned: 40, sequential: { looks: [BLOCKS, 40], alpha: 0.02 } }
+    return reasonToStop(set, { blocks, failures: SET.failures, elapsedMs: 0, blockMs: 1 })
+  }
+  assert.deepEqual([{}, { lost: 10 }, { reply: REFUSAL }].map(reasonWith), [
+    undefined,
+    'decided',
+    'decided',
+  ])
 })
