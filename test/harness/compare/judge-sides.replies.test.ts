@@ -158,10 +158,11 @@ test('a run gets no ✓ for lost, refused or untimed requests, unlike for heartb
 
 test('a run says that every probe was answered only if none is unaccounted for', () => {
   const probes = { ...SAMPLE.probes, sent: 100, timedOut: 0 }
-  const claims = [{ probes }, { probes, counts: { unread: 1 } }, {}].map((one) =>
-    /answered/.test(decideRun(run(one)).sentence),
+  const unread = { counts: { unread: 1 } }
+  const claims = [{ probes }, {}, { probes, ...unread }, unread, { outcomes: undefined }].map(
+    (one) => /answered/.test(decideRun(run(one)).sentence),
   )
-  assert.deepEqual(claims, [true, false, false])
+  assert.deepEqual(claims, [true, true, false, false, false])
 })
 
 test('lost replies and replies of another type end the timing, although the RTT is open', () => {

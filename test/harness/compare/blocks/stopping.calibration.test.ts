@@ -69,9 +69,9 @@ function trialsOf(slowdown: number, noise: number) {
 }
 
 for (const [noise, slowdownPin, noOpPin] of [
-  [0.03, '1f1a4cf7', 'df81533a'],
-  [0.07, 'af099b2f', '4a320da5'],
-  [0.12, 'f2669845', '63697d0a'],
+  [0.03, '1f1a4cf7', 'ba657802'],
+  [0.07, 'af099b2f', '01f31965'],
+  [0.12, 'f2669845', '375b0373'],
 ] as const) {
   test(`at a noise of ${noise}, the gate and the verdict catch 97 % of slowdowns of 8 %`, () =>
     calibrate({
