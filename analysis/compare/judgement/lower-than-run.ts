@@ -7,8 +7,8 @@ import type { PairedRuns } from '../tail/slow-shares.ts'
 
 /** Two runs of one program differ by less than this ratio. */
 const LOWER_RATIO = 0.8
-/** If it is unknown which code the run had, a larger difference may be that of an edit since. Waking a CPU costs less. */
-const UNKNOWN_CODE_S_MAX = 0.0005
+/** Waking a CPU costs less, so a larger difference has another cause, such as an edit or the members' own timers. */
+const EXPLAINED_S_MAX = 0.0005
 
 export function lowerThanRun(
   run: LastRunRtt | undefined,
@@ -20,7 +20,7 @@ export function lowerThanRun(
   const levelsS = (same ? [same] : [base, candidate]).map(levelOf)
   const isLower =
     levelsS.every((levelS) => levelS < LOWER_RATIO * run.p50S) &&
-    (same !== undefined || run.p50S - Math.max(...levelsS) <= UNKNOWN_CODE_S_MAX)
+    run.p50S - Math.max(...levelsS) <= EXPLAINED_S_MAX
   const { backgroundTraffic, keptAwake, realtime } = measuredUnder
   const because = [
     ...(backgroundTraffic || keptAwake ? (['awake'] as const) : []),

@@ -33,7 +33,8 @@ test('nothing is said if the RTT is as in run, or if an edit or nothing known ex
     lineFor(152, 'old', [140, 65]),
     lineFor(152, undefined, [65, 150]),
     lineFor(5000, undefined, [65, 70]),
+    lineFor(658_000, 'old', [2360, 4000]),
     lineFor(152, 'old', [65, 70], {}),
   ]
-  assert.deepEqual(lines, ['', '', '', ''])
+  assert.deepEqual(lines, ['', '', '', '', ''])
 })
