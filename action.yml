@@ -10,13 +10,13 @@ inputs:
     description: >-
       Arguments of `swimbench compare`. If they begin with a flag, the sides are `{base} HEAD`. A regression fails the job,
       and so do sides that could not be measured. An empty string skips it.
-    default: '{base} HEAD --all'
+    default: "{base} HEAD --all"
   working-directory:
     description: The folder in which the commands run.
     default: .
   comment:
     description: Whether to comment on the pull request, `true` or `false`.
-    default: 'true'
+    default: "true"
   token:
     description: The token for the comment, and for fetching the commits, files and submodules that the checkout lacks.
     default: ${{ github.token }}

@@ -35,7 +35,7 @@ if (commandLine.ok) {
   const seed = options.seed ?? randomInt(RANDOM_SEED_MAX)
   const lines = new LineWriter(process.stdout)
   const telemetryThread = new TelemetryThread(
-    { ...options, seed, compiler: compilerOf(process.versions.node, process.execArgv) },
+    { ...options, seed, compiler: compilerOf(process.execArgv) },
     {
       environment: process.env,
       processId: process.pid,

@@ -4,6 +4,6 @@ import { bundleImports, importsIn } from './bundle-packages.ts'
 import { compile, compiledName, DIST, ROOT } from './compile.ts'
 
 process.chdir(ROOT)
-const sources = globSync('{agent,packaging/fallbacks}/**/*.ts')
-await compile(sources, DIST)
+const sources = globSync('agent/**/*.ts')
+compile(sources, DIST)
 await bundleImports(importsIn(DIST, sources.map(compiledName)), DIST)

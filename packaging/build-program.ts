@@ -24,7 +24,7 @@ type Options = {
   readonly extraModules?: readonly string[]
 }
 
-const MODULE = /^(?:agent|analysis|harness|packaging\/fallbacks)\/.*\.ts$/
+const MODULE = /^(?:agent|analysis|harness)\/.*\.ts$/
 
 export const isModule = (path: string): boolean => MODULE.test(path)
 
@@ -38,7 +38,7 @@ export async function buildProgram(
 ): Promise<void> {
   const modules = [...Object.keys(sources).filter(isModule), ...extraModules]
   const changed = new Set(base ? changedSources(base.sources, sources) : modules)
-  await compile(
+  compile(
     modules.filter((path) => changed.has(path)),
     out,
   )

@@ -30,7 +30,7 @@ const OPTIONS = {
   absWorkingDir: ROOT,
   bundle: true,
   platform: 'node',
-  target: 'node20',
+  target: 'node26',
   mainFields: ['module', 'main'],
   // Identifiers stay readable in flame graphs.
   minifyWhitespace: true,

@@ -2,7 +2,6 @@
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { addFallbacks } from './with-fallbacks.ts'
 
 export const ROOT = dirname(import.meta.dirname)
 export const DIST = join(ROOT, 'dist')
@@ -17,11 +16,9 @@ const NEVER_PROFILED =
 export const compiledName = (source: string): string => source.replace(/\.ts$/, '.js')
 
 /** `sources` are relative to the root. */
-export async function compile(sources: readonly string[], out: string): Promise<void> {
+export function compile(sources: readonly string[], out: string): void {
   for (const [sourceMap, files] of Map.groupBy(sources, (path) => !NEVER_PROFILED.test(path))) {
     runCompiler(files, out, { ...ISOLATED, sourceMap, inlineSources: sourceMap })
-    const modules = files.filter((path) => !path.startsWith('packaging')).map(compiledName)
-    await Promise.all(modules.map((module) => addFallbacks(out, module, sourceMap)))
   }
 }
 

@@ -21,8 +21,7 @@ import { HEADER_BYTES } from '../wire/codec.ts'
 export const BARE_DATAGRAM_BYTES = HEADER_BYTES
 
 export type Opened<T> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly reason: string }
+  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly reason: string }
 
 /** `isRealtime` requests real-time priority (SCHED_FIFO). On failure, `reason` says what is missing. */
 export function openBareSocket(host: string, isRealtime = false): Opened<BareSocket> {

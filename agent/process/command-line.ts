@@ -42,7 +42,9 @@ export type CommandLine =
   | {
       readonly ok: true
       /** `seed` is undefined when it was not given. */
-      readonly options: Omit<ProcessOptions, 'seed'> & { readonly seed: number | undefined }
+      readonly options: Omit<ProcessOptions, 'seed' | 'compiler'> & {
+        readonly seed: number | undefined
+      }
       readonly isStdinIgnored: boolean
     }
   | { readonly ok: false; readonly problem: string }

@@ -20,11 +20,10 @@ const SMALL_FOOTPRINT = [
 ]
 /**
  * Maglev alone optimizes the probe path within the warm-up, and compiling synchronously keeps only one job in memory.
- * Without Maglev, RTT is a fifth higher. Earlier versions of Node do not enable it. TurboFan would lower the median
+ * Without Maglev, RTT is a fifth higher. TurboFan would lower the median
  * RTT by a tenth, but costs 4 to 6 MiB, and its compilations stall the protocol thread for up to 16 ms.
  */
 const MAGLEV_ONLY = ['--no-sparkplug', '--no-turbofan', '--no-concurrent-recompilation']
-const MAGLEV_NODE_MIN = 24
 /** At high probe rates those flags cost too much CPU time. */
 const SMALL_FOOTPRINT_INTERVAL_MS_MIN = 500
 
@@ -34,13 +33,8 @@ const SMALL_FOOTPRINT_INTERVAL_MS_MIN = 500
  */
 const MANY_AGENTS = ['--max-semi-space-size=8']
 
-export function agentNodeFlags(
-  agents: number,
-  probeIntervalMs: number,
-  nodeVersion: string,
-): readonly string[] {
+export function agentNodeFlags(agents: number, probeIntervalMs: number): readonly string[] {
   if (agents > 1) return MANY_AGENTS
   if (probeIntervalMs < SMALL_FOOTPRINT_INTERVAL_MS_MIN) return []
-  const hasMaglev = Number.parseInt(nodeVersion, 10) >= MAGLEV_NODE_MIN
-  return [...SMALL_FOOTPRINT, ...(hasMaglev ? MAGLEV_ONLY : [])]
+  return [...SMALL_FOOTPRINT, ...MAGLEV_ONLY]
 }

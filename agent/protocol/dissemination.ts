@@ -102,7 +102,7 @@ export class Dissemination {
 
   /** Pushes back a chain of popped entries. The chain is in reverse order, so this restores their original order. */
   #pushAll(top: Entry | undefined, transmitsMax = Number.POSITIVE_INFINITY): void {
-    for (let entry = top; entry !== undefined; ) {
+    for (let entry = top; entry !== undefined;) {
       const { below } = entry
       if (entry.transmits < transmitsMax) this.#push(entry)
       else this.#drop(entry)

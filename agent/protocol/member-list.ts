@@ -127,7 +127,7 @@ export class MemberList {
   /** The next `count` distinct gossip targets, or fewer if there are not enough. */
   nextGossipTargets(count: number): Member[] {
     const gossipTargets = new Array<Member>(Math.min(count, this.gossipTargetCount))
-    for (let filled = 0; filled < gossipTargets.length; ) {
+    for (let filled = 0; filled < gossipTargets.length;) {
       const next = this.nextGossipTarget() as Member
       if (!gossipTargets.includes(next)) gossipTargets[filled++] = next
     }

@@ -29,15 +29,15 @@ const CHECK_MS = { min: 4000, max: 6000 }
 export function ownHeap(): Heap {
   // `gc` exists only in contexts that are created after the flag is set. Without it, V8 collects as usual.
   setFlagsFromString('--expose-gc')
-  const gc: ((options?: { type: 'minor' }) => void) | undefined = runInNewContext('globalThis.gc')
+  const gc: ((options: { type: 'minor' | 'major' }) => void) | undefined =
+    runInNewContext('globalThis.gc')
   return {
     youngShare() {
       const young = getHeapSpaceStatistics().find((space) => space.space_name === 'new_space')
       if (young === undefined) return 0
       return young.space_used_size / (young.space_used_size + young.space_available_size)
     },
-    // Node 20 takes any options for a minor collection.
-    collect: (type) => (type === 'minor' ? gc?.({ type }) : gc?.()),
+    collect: (type) => gc?.({ type }),
   }
 }
 

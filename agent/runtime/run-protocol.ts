@@ -54,7 +54,7 @@ export async function runProtocol(
     // Loading the code has made a full collection due. It takes several milliseconds, and discards compiled code.
     heap.collect('major')
     const warmsUp = transport === 'ffi' && !options.isCold
-    if (warmsUp) await warmUp(options, driver, options.compiler !== undefined)
+    if (warmsUp) await warmUp(options, driver)
     if (warmsUp && options.compiler === 'in-thread') resumeCompiling = suspendCompiling(driver)
     stopCollecting = collectBetweenProbes(heap, driver, Math.random)
     warmSinceMs = driver.clock.nowMs()

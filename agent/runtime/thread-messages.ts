@@ -26,8 +26,7 @@ export type ThreadOptions = Pick<HostOptions, 'cluster' | 'secret' | 'config' | 
   readonly isRealtime: boolean
   /** No warm-up: the agents are ready sooner, and their first round trips are slower. */
   readonly isCold: boolean
-  /** Undefined leaves it to V8 when code is compiled. */
-  readonly compiler?: Compiler | undefined
+  readonly compiler: Compiler
   /** How often agents report their non-urgent data: probe cycles and counters. */
   readonly reportMs: number
   /** One 32-bit counter that wraps around: events that the telemetry thread has processed so far. */

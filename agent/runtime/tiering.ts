@@ -10,12 +10,7 @@ import type { Driver } from './driver.ts'
 /** `in-thread`: the thread that needs the code compiles it. `process/node-flags.ts` asks for that for idle agents. */
 export type Compiler = 'concurrent' | 'in-thread'
 
-/** Undefined if it cannot be controlled: older versions lack the flags, and V8 prints an error for each. */
-export function compilerOf(
-  nodeVersion: string,
-  nodeFlags: readonly string[],
-): Compiler | undefined {
-  if (Number.parseInt(nodeVersion, 10) < 24) return undefined
+export function compilerOf(nodeFlags: readonly string[]): Compiler {
   return nodeFlags.includes('--no-concurrent-recompilation') ? 'in-thread' : 'concurrent'
 }
 

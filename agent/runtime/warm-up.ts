@@ -23,10 +23,7 @@ type Round = {
   /** How often the agents report their counters, and the round checks them. */
   readonly reportMs: number
   /** Counts instead of a duration end a round, so that a busy machine does not cut it short. */
-  isOver(
-    progress: { readonly cycles: number; readonly checks: number },
-    compilesEarly: boolean,
-  ): boolean
+  isOver(progress: { readonly cycles: number; readonly checks: number }): boolean
 }
 
 /** Ends a round whose agents hardly get to probe. */
@@ -59,43 +56,33 @@ const STEADY: Round = {
     antiEntropyMs: 3_600_000,
   },
   reportMs: 0.5,
-  isOver: ({ cycles }, compilesEarly) => cycles >= (compilesEarly ? 250 : 1500),
+  isOver: ({ cycles }) => cycles >= 250,
 }
 /** By this cycle of a steady round, the joins are over, whose code is not worth compiling. */
 const COMPILE_FROM_CYCLE = 30
 /** The second steady round compiles again what V8 discards when it meets fresh agents. */
 const ROUNDS = [MIXED, ASLEEP, STEADY, STEADY]
 
-/** `compilesEarly`: V8 can be told when to compile, which shortens the warm-up. */
-export async function warmUp(
-  options: GroupOptions,
-  driver: Driver,
-  compilesEarly: boolean,
-): Promise<void> {
+export async function warmUp(options: GroupOptions, driver: Driver): Promise<void> {
   try {
-    for (const round of ROUNDS) await runRound(options, driver, round, compilesEarly)
+    for (const round of ROUNDS) await runRound(options, driver, round)
   } catch (error) {
     // This machine has no 127.0.0.1, or no free port there: the agents start without a warm-up.
     if (!(error instanceof BindError)) throw error
   } finally {
-    if (compilesEarly) setTiering('usual')
+    setTiering('usual')
   }
   // glibc would keep the compiler's working memory for the life of the process.
   const loaded = loadLibc()
   if (loaded.ok) loaded.libc.mallocTrim?.(0)
 }
 
-async function runRound(
-  options: GroupOptions,
-  driver: Driver,
-  round: Round,
-  compilesEarly: boolean,
-): Promise<void> {
+async function runRound(options: GroupOptions, driver: Driver, round: Round): Promise<void> {
   const { agents, settings, reportMs } = round
   const progress = { cycles: 0, checks: 0 }
-  let isWaitingToCompile = compilesEarly && round === STEADY
+  let isWaitingToCompile = round === STEADY
   let taken = 0
-  if (compilesEarly) setTiering('observing')
+  setTiering('observing')
   const group = await AgentGroup.open(
     {
       ...options,
@@ -135,7 +122,7 @@ async function runRound(
       setTiering('early')
     }
     const nowMs = driver.clock.nowMs()
-    if (round.isOver(progress, compilesEarly) || nowMs >= endMs) void group.close()
+    if (round.isOver(progress) || nowMs >= endMs) void group.close()
     else alarm.set(nowMs + reportMs)
   })
   alarm.set(driver.clock.nowMs() + reportMs)

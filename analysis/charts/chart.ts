@@ -6,12 +6,7 @@ import type { ColorName } from './palette.ts'
 import type { FunctionName } from './revive.ts'
 
 export type Json =
-  | string
-  | number
-  | boolean
-  | null
-  | readonly Json[]
-  | { readonly [key: string]: Json }
+  string | number | boolean | null | readonly Json[] | { readonly [key: string]: Json }
 
 export type ChartOption = { readonly [key: string]: Json }
 

@@ -9,13 +9,7 @@ import { RecentMap } from '../readers/packets/recent-map.ts'
 import type { Datagram } from './packet-observer.ts'
 
 type Reason =
-  | 'joined'
-  | 'probe-failed'
-  | 'gossip'
-  | 'exchange'
-  | 'suspicion-expired'
-  | 'refuted'
-  | 'left'
+  'joined' | 'probe-failed' | 'gossip' | 'exchange' | 'suspicion-expired' | 'refuted' | 'left'
 
 /** `reporters` is empty unless the peer is suspect. */
 export type View = Claim & {

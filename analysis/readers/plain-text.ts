@@ -37,7 +37,6 @@ export class PlainText {
     this.#repair ??= repairFor(stripAnsi(this.#pending.slice(0, PASTE_HEAD_CHARS)), this.#options)
     const text = this.#pending.slice(0, length)
     this.#pending = this.#pending.slice(length)
-    // A search for one character is many times faster than the pattern.
-    return this.#repair(text.includes('\x1b') ? stripAnsi(text) : text)
+    return this.#repair(stripAnsi(text))
   }
 }

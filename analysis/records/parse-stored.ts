@@ -3,8 +3,7 @@ import type { z } from 'zod'
 
 /** The parsed `Fields`, or why the input is invalid. */
 export type Parsed<Fields> =
-  | Readonly<{ ok: true } & Fields>
-  | { readonly ok: false; readonly problem: string }
+  Readonly<{ ok: true } & Fields> | { readonly ok: false; readonly problem: string }
 
 export type Stored<T> = Parsed<{ value: T }>
 

@@ -52,7 +52,7 @@ export function changePoints(
 function weakPoints(values: readonly number[], pMax: number): number[] {
   const indexes = new Set<number>()
   const step = WINDOW_LENGTH / 2
-  for (let start = 0; start < values.length; ) {
+  for (let start = 0; start < values.length;) {
     const points = splitRecursively(
       values,
       start,

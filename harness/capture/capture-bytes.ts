@@ -93,7 +93,7 @@ async function* streamChunks({ path }: CaptureFile, stdin: Readable): Chunks {
 /** Reads until the input ends or more than `size` bytes have arrived. */
 export async function readUpTo(chunks: Chunks, size: number): Promise<Buffer> {
   const pieces: Buffer[] = []
-  for (let length = 0; length <= size; ) {
+  for (let length = 0; length <= size;) {
     const { done, value } = await chunks.next()
     if (done) break
     pieces.push(Buffer.from(value))

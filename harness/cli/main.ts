@@ -1,12 +1,10 @@
 #!/usr/bin/env node
 /** The executable. It has no static imports, so that an unsupported Node gets a clear message. */
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
-
-if (major > 22 || (major === 22 && minor >= 15) || (major === 20 && minor >= 19)) {
+if (Number.parseInt(process.versions.node, 10) >= 26) {
   void start(process.argv.slice(2))
 } else {
   process.stderr.write(
-    `swimbench needs Node 20.19+, 22.15+ or 24+, but ${process.execPath} is ${process.version}. Install a current version from https://nodejs.org/en/download\n`,
+    `swimbench needs Node 26 or later, but ${process.execPath} is ${process.version}. Install a current version from https://nodejs.org/en/download\n`,
   )
   process.exitCode = 1
 }
@@ -16,8 +14,8 @@ async function start([command = '', ...args]: readonly string[]): Promise<void> 
   if (process.platform === 'linux' && process.env['SUDO_UID'] && process.geteuid?.() === 0)
     await (await import('../machine/sudo/become-user.ts')).becomeSudoUser()
   const { compileCache } = await import('../machine/files/user-cache.ts')
-  // Shortens later starts. Node 20 has no compile cache, and an unwritable folder only disables it.
-  process.getBuiltinModule('node:module').enableCompileCache?.(compileCache())
+  // Shortens later starts. An unwritable folder only disables it.
+  process.getBuiltinModule('node:module').enableCompileCache(compileCache())
   // Earlier versions left the cache open, and so does Node when it creates it.
   const { keepPrivate } = await import('../machine/files/private-cache.ts')
   keepPrivate()

@@ -56,8 +56,7 @@ export async function readChangedSource(
 
 /** The repository of our agent also has the harness, and a change of types leaves the compiled file as it was. */
 async function changesAgent(path: string, builds: readonly Build[]): Promise<boolean> {
-  if (!/^agent\/.*\.ts$/.test(path))
-    return /^package-lock\.json$|^packaging\/fallbacks\//.test(path)
+  if (!/^agent\/.*\.ts$/.test(path)) return path === 'package-lock.json'
   const compiled = builds.map(({ program }) =>
     readText(join(program.build ?? '', 'dist', path.replace(/ts$/, 'js'))).then(
       (text) => codeLines(path, text).join(''),

@@ -171,7 +171,7 @@ export class Meter {
   async untilAsleep(): Promise<void> {
     const { signal } = this.#member
     const limitS = this.cpuS() + ASLEEP.cpuSMax
-    for (let looks = 0; looks < ASLEEP.looks && !this.#neverSleeps; ) {
+    for (let looks = 0; looks < ASLEEP.looks && !this.#neverSleeps;) {
       await waitFor(ASLEEP.everyMs, signal)
       signal.throwIfAborted()
       looks = this.#pids().some(isRunnable) ? 0 : looks + 1

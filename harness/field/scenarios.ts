@@ -248,7 +248,7 @@ async function settle(run: Run, quietS: number, after: string): Promise<void> {
   const { stage, warmupS } = run
   await stage.wait(1000 * quietS)
   if (await converged(run, Math.max(0, REPAIR_MS - 1000 * quietS))) return
-  for (let pairs = missingPairs(stage); pairs.length > 0; ) {
+  for (let pairs = missingPairs(stage); pairs.length > 0;) {
     const involved = pairs.flatMap(({ agent, member }) => [member, agent])
     const [[mostAffected] = []] = [...Map.groupBy(involved, (member) => member).values()].sort(
       (a, b) => b.length - a.length,

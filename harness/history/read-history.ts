@@ -44,8 +44,7 @@ export type HistoryOptions = {
 }
 
 export type SinceRequest =
-  | Exclude<Since, { kind: 'commit' }>
-  | { readonly kind: 'ref'; readonly ref: string }
+  Exclude<Since, { kind: 'commit' }> | { readonly kind: 'ref'; readonly ref: string }
 
 export type ReadHistory = {
   readonly history: History

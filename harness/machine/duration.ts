@@ -4,8 +4,7 @@
  */
 
 export type ParsedDuration =
-  | { readonly ok: true; readonly ms: number }
-  | { readonly ok: false; readonly problem: string }
+  { readonly ok: true; readonly ms: number } | { readonly ok: false; readonly problem: string }
 
 const UNIT_NS: Readonly<Record<string, number>> = {
   ns: 1,

@@ -24,7 +24,7 @@ export async function untilCpuFree(
 
 /** Resolves when a core has had nothing to run but the caller at every reading for `idleMs`, or when the signal is aborted. */
 export async function untilCoreIdle(idleMs: number, signal: AbortSignal): Promise<void> {
-  for (let idle = 0; idle * POLL_MS < idleMs && !signal.aborted; ) {
+  for (let idle = 0; idle * POLL_MS < idleMs && !signal.aborted;) {
     await waitFor(POLL_MS, signal)
     const threads = runnableThreads()
     idle = threads > 0 && threads <= availableParallelism() ? idle + 1 : 0

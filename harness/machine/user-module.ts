@@ -1,6 +1,6 @@
 /**
  * Loads a user's TypeScript or JavaScript module. Node's own loader would reject `export default` in a
- * CommonJS project, TypeScript before Node 22.18, and type imports from a globally installed swimbench.
+ * CommonJS project, and type imports from a globally installed swimbench.
  */
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'

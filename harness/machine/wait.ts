@@ -1,11 +1,8 @@
 /** An abortable sleep, listening for an abort, and work that several callers wait for. */
-import { setMaxListeners } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 
 /** Resolves after at least `durationMs`, or as soon as the signal is aborted. */
 export async function waitFor(durationMs: number, signal: AbortSignal): Promise<void> {
-  // All members of a cluster wait on one signal, and Node 20 reports more than ten listeners as a leak.
-  setMaxListeners(0, signal)
   const endMs = performance.now() + durationMs
   // Timers have a resolution of one millisecond, and may fire a fraction of one early.
   for (let leftMs = durationMs; leftMs > 0 && !signal.aborted; leftMs = endMs - performance.now()) {
@@ -17,7 +14,6 @@ export async function waitFor(durationMs: number, signal: AbortSignal): Promise<
 
 /** Calls `listener` when the signal is aborted, or at once if it already is. Disposing of the result stops listening. */
 export function onAbort(signal: AbortSignal | undefined, listener: () => unknown): Disposable {
-  if (signal) setMaxListeners(0, signal)
   signal?.addEventListener('abort', listener)
   if (signal?.aborted) listener()
   return { [Symbol.dispose]: () => signal?.removeEventListener('abort', listener) }

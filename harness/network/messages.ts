@@ -122,16 +122,14 @@ export type Contacts = {
 }
 
 export type Reply<Value> =
-  | { readonly ok: true; readonly value: Value }
-  | { readonly ok: false; readonly problem: string }
+  { readonly ok: true; readonly value: Value } | { readonly ok: false; readonly problem: string }
 
 /**
  * Why the switch took over from the kernel: the kernel refused a step of the set-up, a fault was injected, or a member
  * sent a packet with a TTL that must not pass a router.
  */
 export type Fallback =
-  | { readonly cause: 'refused'; readonly message: string }
-  | { readonly cause: 'conditions' | 'ttl' }
+  { readonly cause: 'refused'; readonly message: string } | { readonly cause: 'conditions' | 'ttl' }
 
 /** The traffic that the network carried in a period, and the switch's overhead. */
 export type NetworkUsage = {

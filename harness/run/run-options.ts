@@ -120,14 +120,7 @@ export const localNetwork = choice(['loopback', 'virtual'])('Network that connec
 
 type DirectOptionValues = Values<typeof directOptions>
 type RequiredOption =
-  | 'nodes'
-  | 'basePort'
-  | 'seed'
-  | 'agentsPerProcess'
-  | 'spans'
-  | 'transport'
-  | 'bareRtt'
-  | 'name'
+  'nodes' | 'basePort' | 'seed' | 'agentsPerProcess' | 'spans' | 'transport' | 'bareRtt' | 'name'
 
 export interface RunOptions
   extends Pick<DirectOptionValues, RequiredOption>,

@@ -7,8 +7,7 @@ import { readText } from '../machine/files/read.ts'
 import { writeWhole } from '../machine/files/write.ts'
 
 export type Parsed<T> =
-  | (T & { readonly ok: true })
-  | { readonly ok: false; readonly problem: string }
+  (T & { readonly ok: true }) | { readonly ok: false; readonly problem: string }
 
 /** Throws the same kind of error whether the file is missing, unreadable or invalid. `noun` names its content. */
 export async function readJson<T>(

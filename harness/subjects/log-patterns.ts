@@ -32,8 +32,7 @@ export function peerIn(line: string, patterns: Adapter['patterns']): Peer | unde
 }
 
 export type LoggedRtt =
-  | { readonly rttNs: number; readonly peer: Omit<Peer, 'state'> }
-  | { readonly problem: string }
+  { readonly rttNs: number; readonly peer: Omit<Peer, 'state'> } | { readonly problem: string }
 
 /** Undefined if the line does not match. */
 export function rttIn(line: string, pattern: RegExp | undefined): LoggedRtt | undefined {

@@ -114,7 +114,6 @@ export function ownAgent(
       const nodeFlags = flagsFor(
         member.addresses.length,
         flagsIntervalMs ?? member.meanProbeIntervalMs ?? member.protocol.probeIntervalMs,
-        process.versions.node,
       )
       const { args, ...launchOptions } =
         typeof build === 'object'
@@ -127,9 +126,11 @@ export function ownAgent(
 
 export function nodeFlagsOfBuild(entry: string): typeof agentNodeFlags {
   const module = join(dirname(entry), 'process', `node-flags${extname(entry)}`)
-  if (existsSync(module)) return createRequire(entry)(module).agentNodeFlags
   // What the harness passed before the agent had that module.
-  return (agents) => (agents > 1 ? ['--max-semi-space-size=8'] : [])
+  if (!existsSync(module)) return (agents) => (agents > 1 ? ['--max-semi-space-size=8'] : [])
+  const built = createRequire(entry)(module)
+  // Commits before 0.16.0 also take Node's version.
+  return (agents, intervalMs) => built.agentNodeFlags(agents, intervalMs, process.versions.node)
 }
 
 /** An agent with the wrong key keeps trying to join for as long as the fault lasts. */

@@ -8,14 +8,7 @@ import { globSync, readFileSync } from 'node:fs'
 export const GUIDES = ['docs/start/first-run.md', ...globSync('docs/guides/*.md').sort()]
 
 export type Need =
-  | 'project'
-  | 'stored'
-  | 'serf'
-  | 'memberlist'
-  | 'perf'
-  | 'tracer'
-  | 'collector'
-  | 'agent'
+  'project' | 'stored' | 'serf' | 'memberlist' | 'perf' | 'tracer' | 'collector' | 'agent'
 
 export type Step = {
   readonly command: RegExp

@@ -6,7 +6,7 @@ import { readdir } from 'node:fs/promises'
 import { connect } from 'node:net'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { configFrom } from '../../agent/protocol/presets.ts'
 import { clusterKeys } from '../../agent/wire/cluster-keys.ts'
 import { encodeMessage } from '../../agent/wire/codec.ts'
@@ -28,7 +28,7 @@ const BURST_EVERY_MS = 10
 const MEASURED_DATAGRAMS_MIN = 3000
 
 /** Corrupted messages, and well-formed ones from a sender that knows the cluster's name but not its key. */
-function junk(clusterName: string): Uint8Array[] {
+async function junk(clusterName: string): Promise<Uint8Array[]> {
   const key = clusterKeys(clusterName).datagrams
   const encoded = message.map((value) => {
     const buffer = new Uint8Array(65_536)
@@ -47,7 +47,9 @@ function junk(clusterName: string): Uint8Array[] {
       return Uint8Array.from([...bytes, ...more])
     }),
   )
-  return fc.sample(damaged, { seed: SEED, numRuns: 2000 }).filter((bytes) => bytes.length <= 1500)
+  return (await fc.sample(damaged, { seed: SEED, numRuns: 2000 })).filter(
+    (bytes) => bytes.length <= 1500,
+  )
 }
 
 /** Sends and counts datagrams until it is aborted. */
@@ -60,7 +62,7 @@ async function attack(
   const socket = createSocket('udp4')
   socket.bind(0, '127.0.0.1')
   await once(socket, 'listening')
-  const ammunition = junk(name)
+  const ammunition = await junk(name)
   let sent = 0
   while (!signal.aborted) {
     for (let shot = 0; shot < DATAGRAMS_PER_BURST; shot++) {

@@ -1,4 +1,4 @@
-/** The package as users install it: with npm, outside the checkout, on each supported Node. Needs the registry. */
+/** The package as users install it: with npm, outside the checkout. Needs the registry. */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -8,7 +8,6 @@ import { promisify } from 'node:util'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
-const OLDER_NODES = { 20: '20.19.0', 22: '22.15.0' }
 const INSTALL = 'npm install --no-audit --no-fund --prefer-offline'
 const SWIMBENCH = 'node_modules/.bin/swimbench'
 const SHORT_RUN = `${SWIMBENCH} run -n 2 -d 1s --warmup 0 --probe-interval 200ms --base-port 0 --no-bare-rtt -q --json`
@@ -39,10 +38,9 @@ describe('the installed package', () => {
   let folder: Awaited<ReturnType<typeof temporaryFolder>>
   const at = (...names: string[]) => join(folder.path, ...names)
 
-  /** Runs a shell command with that major version of Node, and without this checkout's programs. */
-  function shell(command: string, cwd = at('project'), major = 24) {
-    const node =
-      major === 24 ? dirname(process.execPath) : at(`nodes/node_modules/node-${major}/bin`)
+  /** Runs a shell command without this checkout's programs. */
+  function shell(command: string, cwd = at('project')) {
+    const node = dirname(process.execPath)
     const path = (process.env['PATH'] ?? '').split(delimiter).filter((one) => !one.endsWith('.bin'))
     const inherited = Object.entries(process.env).filter(
       ([name]) => !/^(?:NODE_TEST|OTEL)_/.test(name),
@@ -53,21 +51,15 @@ describe('the installed package', () => {
 
   before(async () => {
     folder = await temporaryFolder()
-    for (const name of ['nodes', 'repository', 'from-git']) mkdirSync(at(name))
+    for (const name of ['repository', 'from-git']) mkdirSync(at(name))
     cpSync(join(ROOT, 'test/fixtures/installed'), at('project'), { recursive: true })
     writeFileSync(
       at('project/package-lock.json'),
       JSON.stringify({ lockfileVersion: 3, packages: LOCKED }),
     )
-    const nodes = Object.entries(OLDER_NODES).map(
-      ([major, version]) => `node-${major}@npm:node-linux-${process.arch}@${version}`,
+    await shell(
+      `npm init -y && npm pack --silent --ignore-scripts "$ROOT" && ${INSTALL} ./swimbench-*.tgz`,
     )
-    await Promise.all([
-      shell(`npm init -y && ${INSTALL} --no-bin-links ${nodes.join(' ')}`, at('nodes')),
-      shell(
-        `npm init -y && npm pack --silent --ignore-scripts "$ROOT" && ${INSTALL} ./swimbench-*.tgz`,
-      ),
-    ])
   })
   after(() => folder[Symbol.asyncDispose]())
 
@@ -99,39 +91,25 @@ describe('the installed package', () => {
     }
   })
 
-  for (const major of [20, 22, 24]) {
-    test(`runs a TypeScript scenario in a CommonJS project on Node ${major}`, async () => {
-      const name = `node-${major}`
-      const { stdout, stderr } = await shell(
-        `node node-imports.mjs && ${SHORT_RUN} --scenario scenario.ts --name ${name}`,
-        undefined,
-        major,
-      )
-      const { outcome, environment, faults } = JSON.parse(stdout)
-      assert.deepEqual(
-        [outcome, Number.parseInt(environment.node, 10), faults[0].kind, stderr],
-        ['complete', major, 'pause', ''],
-      )
-      assert.match(readFileSync(at('project/traces', name, 'spans.jsonl'), 'utf8'), /"traceId"/)
-      assert.match(
-        readFileSync(at('project/results', name, 'report.html'), 'utf8'),
-        /function reviveOption\(/,
-      )
-    })
-  }
+  test('runs a TypeScript scenario in a CommonJS project', async () => {
+    const { stdout, stderr } = await shell(`${SHORT_RUN} --scenario scenario.ts --name typed`)
+    const { outcome, faults } = JSON.parse(stdout)
+    assert.deepEqual([outcome, faults[0].kind, stderr], ['complete', 'pause', ''])
+    assert.match(readFileSync(at('project/traces/typed/spans.jsonl'), 'utf8'), /"traceId"/)
+    assert.match(
+      readFileSync(at('project/results/typed/report.html'), 'utf8'),
+      /function reviveOption\(/,
+    )
+  })
 
-  for (const major of [20, 24]) {
-    test(`as a library, prints nothing and leaves its host unchanged on Node ${major}`, async () => {
-      const { stdout, stderr } = await shell('node host.mjs', undefined, major)
-      assert.equal(stdout + stderr, '')
-    })
-  }
+  test('as a library, prints nothing and leaves its host unchanged', async () => {
+    const { stdout, stderr } = await shell('node host.mjs')
+    assert.equal(stdout + stderr, '')
+  })
 
-  test('profiles an agent through the inspector on Node 20', async () => {
+  test('profiles an agent through the inspector', async () => {
     await shell(
       `${SWIMBENCH} flamegraph -d 1s --nodes 2 --probe-interval 20ms --no-control --out flame`,
-      undefined,
-      20,
     )
     assert.equal(globSync(at('project/flame/**/profile.speedscope.json')).length, 1)
   })
@@ -142,7 +120,7 @@ describe('the installed package', () => {
       'utf8',
     )
     writeFileSync(at('project/gossip.test.mjs'), /```js\n(.*?)```/s.exec(guide)?.[1] ?? '')
-    const { stdout } = await shell('node --test --test-reporter=tap gossip.test.mjs', undefined, 22)
+    const { stdout } = await shell('node --test --test-reporter=tap gossip.test.mjs')
     assert.match(stdout, /^# pass 2$/m)
   })
 
@@ -170,8 +148,8 @@ describe('the installed package', () => {
       'git init -q && git add -A && git -c user.name=test -c user.email=test@example.com commit -qm test',
       at('repository'),
     )
-    await shell(`npm init -y && ${INSTALL} "git+file://${at('repository')}"`, at('from-git'), 20)
-    const { stdout } = await shell(`${SHORT_RUN} --no-spans`, at('from-git'), 20)
+    await shell(`npm init -y && ${INSTALL} "git+file://${at('repository')}"`, at('from-git'))
+    const { stdout } = await shell(`${SHORT_RUN} --no-spans`, at('from-git'))
     assert.equal(JSON.parse(stdout).outcome, 'complete')
   })
 })

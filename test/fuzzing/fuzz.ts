@@ -3,7 +3,8 @@
  * such a bug, add its input to `known-inputs.ts`.
  */
 import { Script } from 'node:vm'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
+import { runDetails } from '../support/run-details.ts'
 import { slowness } from './growth.ts'
 import { mutated, mutatedJson, type Swelling, swelling, swollen } from './inputs.ts'
 import type { Target } from './target.ts'
@@ -25,27 +26,28 @@ export class Counterexample extends Error {
 }
 
 /** Returns the number of inputs that the target handled in `durationMs`. Throws the first `Counterexample`. */
-export function fuzz(target: Target, firstSeed: number, durationMs: number): number {
+export async function fuzz(target: Target, firstSeed: number, durationMs: number): Promise<number> {
   const endMs = performance.now() + durationMs
   let inputs = 0
   for (let seed = firstSeed; performance.now() < endMs; seed++) {
-    const half = { ms: Math.min(ROUND_MS, endMs - performance.now()) / 2 }
-    inputs += fuzzSeed(target, seed, half, half)
+    const half = { ms: Math.min(ROUND_MS, durationMs) / 2 }
+    inputs += await fuzzSeed(target, seed, half, half)
   }
   return inputs
 }
 
 /** Like `fuzz`, for the first mutated and the first swelling inputs of one seed. */
-export function fuzzSeed(
+export async function fuzzSeed(
   target: Target,
   seed: number,
   mutations: Extent,
   swellings: Extent,
-): number {
+): Promise<number> {
   const { samples, isJson } = target
   const changed = isJson ? fc.oneof(mutatedJson(samples), mutated(samples)) : mutated(samples)
   const take = (input: Buffer | Swelling) => takes(target, input)
-  return round(changed, take, seed, mutations) + round(swelling(samples), take, seed, swellings)
+  const tried = await round(changed, take, seed, mutations)
+  return tried + (await round(swelling(samples), take, seed, swellings))
 }
 
 /** Throws if the target handles the input incorrectly or too slowly. */
@@ -58,46 +60,30 @@ export function takes(target: Target, input: Buffer | Swelling): void {
   if (problem !== undefined) throw new Error(problem)
 }
 
-function round<Input>(
+async function round<Input>(
   inputs: fc.Arbitrary<Input>,
   take: (input: Input) => void,
   seed: number,
   extent: Extent,
-): number {
-  let last: Input | undefined
-  const property = fc.property(inputs, (input) => {
-    last = input
-    take(input)
-  })
+): Promise<number> {
+  const property = fc.property(inputs, (input) => interruptibly(ENDLESS_MS, () => take(input)))
   const [numRuns, roundMs] =
     'inputs' in extent ? [extent.inputs, ALL_INPUTS_MS] : [Number.POSITIVE_INFINITY, extent.ms]
   const search = (timeMs: number, options: fc.Parameters<[Input]>) =>
-    interruptibly(timeMs + ENDLESS_MS, () =>
-      fc.check(property, {
-        seed,
-        numRuns,
-        interruptAfterTimeLimit: timeMs,
-        ...options,
-      }),
-    )
-  try {
-    const found = search(roundMs, { endOnFailure: true })
-    if (!found.failed) return found.numRuns
-    const smaller = search(SHRINKING_MS, { path: found.counterexamplePath ?? '' })
-    const { counterexample, errorInstance } = smaller.failed ? smaller : found
-    throw new Counterexample(told(seed, counterexample?.[0], errorInstance))
-  } catch (error) {
-    if (error instanceof Counterexample) throw error
-    throw new Counterexample(told(seed, last, error))
-  }
+    runDetails(property, timeMs, { seed, numRuns, ...options })
+  const found = await search(roundMs, { endOnFailure: true })
+  if (!found.failed) return found.numRuns
+  const smaller = await search(SHRINKING_MS, { path: found.counterexamplePath ?? '' })
+  const { counterexample, errorInstance } = smaller.failed ? smaller : found
+  throw new Counterexample(told(seed, counterexample?.[0], errorInstance))
 }
 
 const SCRIPT = new Script('fuzzing()')
 
 /** Runs `work` with a timeout that also interrupts synchronous loops and regular expressions. */
-function interruptibly<Result>(timeoutMs: number, work: () => Result): Result {
+function interruptibly(timeoutMs: number, work: () => void): void {
   Object.assign(globalThis, { fuzzing: work })
-  return SCRIPT.runInThisContext({ timeout: Math.ceil(timeoutMs) }) as Result
+  SCRIPT.runInThisContext({ timeout: timeoutMs })
 }
 
 function told(seed: number, input: unknown, reason: unknown): string {

@@ -2,7 +2,7 @@
  * Generates almost valid inputs by mutating samples of a decoder's format. Purely random bytes would all be rejected by
  * the decoder's first check.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 /** Delimiters of common formats, and values that often break parsers. */
 const TOKENS = [

@@ -29,7 +29,7 @@ else if (unknown.length > 0 || !(minutes > 0) || !Number.isInteger(seed)) {
 } else {
   for (const name of values.target as TargetName[]) {
     try {
-      const inputs = fuzz(TARGETS[name], seed, minutes * 60_000)
+      const inputs = await fuzz(TARGETS[name], seed, minutes * 60_000)
       console.log(`${name}: took all of ${formatCount(inputs)} inputs`)
     } catch (error) {
       if (!(error instanceof Counterexample)) throw error

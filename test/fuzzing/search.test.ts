@@ -12,11 +12,25 @@ const PACKET_DECODERS = ['datagram', 'state', 'memberlist', 'memberlist-stream']
 
 describe('a short search finds no failing input for', () => {
   for (const name of Object.keys(TARGETS) as TargetName[]) {
-    test(`${name}: npm run fuzz -- --target ${name} --seed ${SEED}`, () => {
+    test(`${name}: npm run fuzz -- --target ${name} --seed ${SEED}`, async () => {
       const times = PACKET_DECODERS.includes(name) ? 10 : 1
       const [mutations, swellings] = [times * MUTATIONS, times * SWELLINGS]
-      const tried = fuzzSeed(TARGETS[name], SEED, { inputs: mutations }, { inputs: swellings })
+      const tried = await fuzzSeed(
+        TARGETS[name],
+        SEED,
+        { inputs: mutations },
+        { inputs: swellings },
+      )
       assert.equal(tried, mutations + swellings)
     })
   }
+})
+
+test('a search reports the input on which a target throws', async () => {
+  const [target] = Object.values(TARGETS)
+  const check = () => assert.fail('planted')
+  await assert.rejects(fuzzSeed({ ...target, check }, SEED, { inputs: 5 }, { inputs: 1 }), {
+    name: 'Counterexample',
+    message: /planted.*The input: "/s,
+  })
 })

@@ -44,5 +44,5 @@ test('a patch without hunks is refused', async () => {
 })
 
 test('the patches apply to the installed dependencies', () => {
-  assert.throws(readPatches('packaging/patches', 'node_modules').assertAllUsed, /@oclif.*grpc/)
+  assert.throws(readPatches('packaging/patches', 'node_modules').assertAllUsed, /@oclif.*otlp/)
 })

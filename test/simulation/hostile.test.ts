@@ -1,7 +1,7 @@
 /** Sends one agent arbitrary decodable messages, and checks that its replies can always be encoded. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Input } from '../../agent/protocol/input.ts'
 import { configFrom, PRESETS, type PresetName } from '../../agent/protocol/presets.ts'
 import { Swim } from '../../agent/protocol/swim.ts'
@@ -35,10 +35,10 @@ const input: fc.Arbitrary<Input> = fc.oneof(
   fc.constant({ kind: 'wake' as const }),
 )
 
-test('for any decodable input, every reply can be encoded and the probe counters stay balanced', () => {
+test('for any decodable input, every reply can be encoded and the probe counters stay balanced', async () => {
   const step = fc.tuple(input, fc.integer({ min: 0, max: 1500 }))
   const preset = fc.constantFrom(...(Object.keys(PRESETS) as PresetName[]))
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(step, { maxLength: 60 }),
       preset,

@@ -1,7 +1,7 @@
 /** Checks the guarantees of `--preset resilient` with seeded clusters on virtual time. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { configFrom } from '../../agent/protocol/presets.ts'
 import { Swim } from '../../agent/protocol/swim.ts'
 import '../support/seed-properties.ts'
@@ -24,11 +24,11 @@ type Trial = {
   disturb(fault: Fault): void
 }
 
-function forClusters(
+async function forClusters(
   [min, max]: readonly [number, number],
   check: (trial: Trial) => void,
   more: Partial<ClusterOptions> = {},
-): void {
+): Promise<void> {
   const property = fc.property(fc.nat(), fc.integer({ min, max }), (seed, nodes) => {
     const options = { seed, config, ...more }
     const cluster = new VirtualCluster(options)
@@ -39,7 +39,7 @@ function forClusters(
     const others = addresses as [string, ...string[]]
     check({ cluster, victim, others, disturb: (fault) => Object.assign(options, fault) })
   })
-  fc.assert(property, { numRuns: 8 })
+  await fc.assert(property, { numRuns: 8 })
 }
 
 function changes(cluster: VirtualCluster, status: string) {
@@ -65,36 +65,36 @@ function assertWithin(valueMs: number, minMs: number, maxMs: number): void {
 
 const between = (victim: string) => (from: string, to: string) => from === victim || to === victim
 
-test('a killed process is declared dead without the suspicion timeout', () => {
-  forClusters([3, 10], (trial) => {
+test('a killed process is declared dead without the suspicion timeout', async () => {
+  await forClusters([3, 10], (trial) => {
     trial.cluster.crash(trial.victim)
     assertWithin(detectionMs(trial), 0, SLACK_MS)
   })
 })
 
-test('a silent host is declared dead after the suspicion timeout', () => {
-  forClusters([3, 10], (trial) => {
+test('a silent host is declared dead after the suspicion timeout', async () => {
+  await forClusters([3, 10], (trial) => {
     trial.disturb({ cut: between(trial.victim) })
     trial.cluster.crash(trial.victim)
     assertWithin(detectionMs(trial), SILENT_MS, SILENT_MS + SLACK_MS)
   })
 })
 
-test('a hung process, or a proxy that accepts connections, adds the pause grace and no more', () => {
+test('a hung process, or a proxy that accepts connections, adds the pause grace and no more', async () => {
   const bounds = [SILENT_MS + GRACE_MS, SILENT_MS + GRACE_MS + SLACK_MS] as const
-  forClusters([2, 10], (trial) => {
+  await forClusters([2, 10], (trial) => {
     trial.cluster.pause(trial.victim)
     assertWithin(detectionMs(trial), ...bounds)
   })
-  forClusters([2, 10], (trial) => {
+  await forClusters([2, 10], (trial) => {
     trial.disturb({ tcpPath: () => 'proxied' })
     trial.cluster.crash(trial.victim)
     assertWithin(detectionMs(trial), ...bounds)
   })
 })
 
-test('a 7 s pause causes no false death, even with 10 % loss', () => {
-  forClusters([2, 10], ({ cluster, victim, disturb }) => {
+test('a 7 s pause causes no false death, even with 10 % loss', async () => {
+  await forClusters([2, 10], ({ cluster, victim, disturb }) => {
     disturb({ loss: 0.1 })
     const resume = cluster.pause(victim)
     cluster.run(7000)
@@ -104,8 +104,8 @@ test('a 7 s pause causes no false death, even with 10 % loss', () => {
   })
 })
 
-test('a firewall that rejects TCP kills no member, despite loss and short pauses', () => {
-  forClusters([2, 10], ({ cluster, victim, disturb }) => {
+test('a firewall that rejects TCP kills no member, despite loss and short pauses', async () => {
+  await forClusters([2, 10], ({ cluster, victim, disturb }) => {
     disturb({ tcpPath: () => 'rejected', loss: 0.2 })
     for (let count = 0; count < 10; count++) {
       const resume = cluster.pause(victim)
@@ -118,8 +118,8 @@ test('a firewall that rejects TCP kills no member, despite loss and short pauses
   })
 })
 
-test('a firewall that rejects everything on one link kills no member, despite loss', () => {
-  forClusters([4, 10], ({ cluster, victim, others: [peer], disturb }) => {
+test('a firewall that rejects everything on one link kills no member, despite loss', async () => {
+  await forClusters([4, 10], ({ cluster, victim, others: [peer], disturb }) => {
     const cut = (from: string, to: string) => between(victim)(from, to) && between(peer)(from, to)
     disturb({ cut, tcpPath: (from, to) => (cut(from, to) ? 'all-rejected' : 'open'), loss: 0.1 })
     cluster.run(60_000)
@@ -127,8 +127,8 @@ test('a firewall that rejects everything on one link kills no member, despite lo
   })
 })
 
-test('a firewall that rejects everything on one link does not make short pauses fatal', () => {
-  forClusters([4, 10], ({ cluster, victim, others: [peer], disturb }) => {
+test('a firewall that rejects everything on one link does not make short pauses fatal', async () => {
+  await forClusters([4, 10], ({ cluster, victim, others: [peer], disturb }) => {
     const cut = (from, to) => between(victim)(from, to) && between(peer)(from, to)
     disturb({ cut, tcpPath: (from, to) => (cut(from, to) ? 'all-rejected' : 'open') })
     cluster.run(20_000)
@@ -142,17 +142,17 @@ test('a firewall that rejects everything on one link does not make short pauses 
   })
 })
 
-test('a member without UDP is never suspected', () => {
-  forClusters([2, 10], ({ cluster, victim, disturb }) => {
+test('a member without UDP is never suspected', async () => {
+  await forClusters([2, 10], ({ cluster, victim, disturb }) => {
     disturb({ cut: between(victim), tcpPath: () => 'open' })
     cluster.run(30_000)
     assert.deepEqual(changes(cluster, 'suspect'), [])
   })
 })
 
-test('a cluster of two detects a killed process and a silent host', () => {
+test('a cluster of two detects a killed process and a silent host', async () => {
   for (const path of ['open', 'dropped'] as const) {
-    forClusters([2, 2], (trial) => {
+    await forClusters([2, 2], (trial) => {
       trial.disturb({ tcpPath: () => path })
       trial.cluster.crash(trial.victim)
       assertWithin(detectionMs(trial), SILENT_MS, SILENT_MS + SLACK_MS)
@@ -160,8 +160,8 @@ test('a cluster of two detects a killed process and a silent host', () => {
   }
 })
 
-test('the last survivor declares all others dead within the isolation timeout', () => {
-  forClusters([3, 10], ({ cluster, victim: survivor, others }) => {
+test('the last survivor declares all others dead within the isolation timeout', async () => {
+  await forClusters([3, 10], ({ cluster, victim: survivor, others }) => {
     for (const other of others) cluster.crash(other)
     cluster.run(90_000)
     const [suspicions, deaths] = [changes(cluster, 'suspect'), changes(cluster, 'dead')]
@@ -174,8 +174,8 @@ test('the last survivor declares all others dead within the isolation timeout', 
   })
 })
 
-test('a member that receives nothing gets no other member declared dead elsewhere', () => {
-  forClusters(
+test('a member that receives nothing gets no other member declared dead elsewhere', async () => {
+  await forClusters(
     [3, 10],
     ({ cluster, victim, disturb }) => {
       disturb({ cut: (_, to) => to === victim })
@@ -191,7 +191,7 @@ test('a member that receives nothing gets no other member declared dead elsewher
   )
 })
 
-test('members with and without the preset keep each other alive, and detect a crash', () => {
+test('members with and without the preset keep each other alive, and detect a crash', async () => {
   const newSwim: ClusterOptions['newSwim'] = (options) =>
     new Swim({ ...options, config: options.random() < 0.5 ? config : configFrom('lan') })
   const check = (trial: Trial) => {
@@ -200,5 +200,5 @@ test('members with and without the preset keep each other alive, and detect a cr
     trial.cluster.crash(trial.victim)
     assert.ok(0 < detectionMs(trial))
   }
-  forClusters([5, 10], check, { newSwim })
+  await forClusters([5, 10], check, { newSwim })
 })

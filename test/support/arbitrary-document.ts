@@ -1,5 +1,5 @@
 /** Generates report documents with every kind of block, for property tests of the renderers. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type {
   Block,
   Cell,

@@ -1,5 +1,5 @@
 /** Generates protocol messages for property tests of the codecs. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { MemberUpdate, Message, Status } from '../../agent/protocol/message.ts'
 import { addressFromBytes } from '../../agent/wire/address.ts'
 

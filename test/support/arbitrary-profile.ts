@@ -1,5 +1,5 @@
 /** Generates profiles with arbitrary threads, stacks and function names, for property tests. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Frame, Profile, ProfileKind } from '../../analysis/stacks/profile.ts'
 import { ProfileBuilder } from '../../analysis/stacks/profile-builder.ts'
 

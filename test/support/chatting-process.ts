@@ -19,7 +19,7 @@ export async function startChatting(): Promise<{
   const lines = process.lines()
   const chat = async (datagrams = 20) => {
     const nowNs = globalThis.process.hrtime.bigint()
-    for (let heard = 0; heard < datagrams; ) {
+    for (let heard = 0; heard < datagrams;) {
       const { done, value } = await lines.next()
       if (done === true) throw new Error(`the process is gone: ${process.stderrTail}`)
       if (BigInt(value) > nowNs) heard++

@@ -14,7 +14,7 @@ export function realtimeAheadNs(count = EDGES): { readonly ns: bigint; readonly 
   let best = { ns: 0n, errorNs: Number.POSITIVE_INFINITY }
   let beforeLastNs = process.hrtime.bigint()
   let [lastMs, lastNs] = [Date.now(), process.hrtime.bigint()]
-  for (let edges = 0; edges < count; ) {
+  for (let edges = 0; edges < count;) {
     const nowMs = Date.now()
     const nowNs = process.hrtime.bigint()
     if (nowMs === lastMs + 1) {

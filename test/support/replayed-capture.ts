@@ -79,7 +79,7 @@ export function packetsIn(path: string, zeroS: number): SeenPacket[] {
   const file = gunzipSync(readFileSync(path))
   const tickNs = file.readUInt32LE(0) === NANOSECOND_MAGIC ? 1 : 1000
   const packets: SeenPacket[] = []
-  for (let at = FILE_HEADER; at + PACKET_HEADER <= file.length; ) {
+  for (let at = FILE_HEADER; at + PACKET_HEADER <= file.length;) {
     const sentNs = (file.readUInt32LE(at) - zeroS) * 1e9 + file.readUInt32LE(at + 4) * tickNs
     const end = at + PACKET_HEADER + file.readUInt32LE(at + 8)
     const frame = file.subarray(at + PACKET_HEADER, end)

@@ -85,7 +85,7 @@ export class SendBatch {
       this.#headers.setPointer(header + MSG_NAME, this.#names[slot] as number)
       this.#headers.setU32(header + MSG_NAMELEN, this.#nameBytes[slot] as number)
     }
-    for (let slot = 0; slot < count; ) {
+    for (let slot = 0; slot < count;) {
       const headers = this.#headers.address + slot * HEADER_BYTES
       const sent = this.#libc.sendmmsg(fd, headers, count - slot, MSG_DONTWAIT)
       if (sent >= 0) {

@@ -125,7 +125,7 @@ function differenceOf(
 /** The call path from the root to `node`, inclusive. */
 export function pathTo({ tree }: Pick<Arrangement, 'tree'>, node: number): number[] {
   const path = [node]
-  for (let at = node; at > 0; ) {
+  for (let at = node; at > 0;) {
     at = tree.parents[at] ?? 0
     path.unshift(at)
   }

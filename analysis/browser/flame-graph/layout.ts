@@ -60,7 +60,7 @@ export function layoutTree(parents: readonly number[], self: readonly number[]):
 /** The total weight of the matching boxes. A match nested in another is not counted again. */
 export function matchedWeight(layout: Layout, isMatch: (node: number) => boolean): number {
   let weight = 0
-  for (let box = 0; box < layout.nodes.length; ) {
+  for (let box = 0; box < layout.nodes.length;) {
     const node = layout.nodes[box] ?? 0
     const isMatching = node > 0 && isMatch(node)
     if (isMatching) weight += layout.totals[node] ?? 0
@@ -72,7 +72,7 @@ export function matchedWeight(layout: Layout, isMatch: (node: number) => boolean
 /** The box at this weight in this row; −1 when there is none. */
 export function boxAt(layout: Layout, depth: number, weight: number): number {
   const { nodes, depths, lefts, ends, totals } = layout
-  for (let box = 0; box < nodes.length; ) {
+  for (let box = 0; box < nodes.length;) {
     const left = lefts[box] ?? 0
     const isInside = weight >= left && weight < left + (totals[nodes[box] ?? 0] ?? 0)
     if (isInside && depths[box] === depth) return box

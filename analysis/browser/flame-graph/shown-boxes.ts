@@ -22,7 +22,7 @@ export function* shownBoxes(
   const zoomStart = lefts[boxes[zoom] ?? 0] ?? 0
   const scale = canvasWidthPx / (totals[zoom] ?? 0)
   if (!(scale > 0) || !Number.isFinite(scale)) return
-  for (let box = 0; box < nodes.length; ) {
+  for (let box = 0; box < nodes.length;) {
     const node = nodes[box] ?? 0
     const leftPx = ((lefts[box] ?? 0) - zoomStart) * scale
     const widthPx = (totals[node] ?? 0) * scale

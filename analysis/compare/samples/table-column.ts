@@ -22,14 +22,7 @@ export type KnownColumn = {
 }
 
 export type Role =
-  | 'date'
-  | 'revision'
-  | 'counter'
-  | 'key'
-  | 'measurement'
-  | 'unit'
-  | 'outcome'
-  | 'note'
+  'date' | 'revision' | 'counter' | 'key' | 'measurement' | 'unit' | 'outcome' | 'note'
 
 export type TableColumn = Column & {
   readonly role: Role

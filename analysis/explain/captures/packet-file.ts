@@ -177,7 +177,7 @@ export class PacketFileParser {
   #interface(body: DataView): Interface {
     let perSecond = 1e6
     let offsetS = 0
-    for (let at = 8; at + 4 <= body.byteLength; ) {
+    for (let at = 8; at + 4 <= body.byteLength;) {
       const [code, size] = [
         body.getUint16(at, this.#isLittle),
         body.getUint16(at + 2, this.#isLittle),

@@ -69,7 +69,7 @@ function cutWaits(
 function readEvents(file: DataView, { cpuS, wallS }: Intervals): JfrSamples | undefined {
   const stacks = readStacks(new Cursor(file, Number(file.getBigUint64(HEADER.poolsAt))))
   const samples: JfrSamples = { running: [], waiting: [] }
-  for (let at = HEADER.bytes; at < file.byteLength; ) {
+  for (let at = HEADER.bytes; at < file.byteLength;) {
     const event = new Cursor(file, at)
     const [size = 0, type] = event.numbers(2)
     if (size === 0) return undefined

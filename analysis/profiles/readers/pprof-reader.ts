@@ -120,7 +120,7 @@ const TAGS: ReadonlySet<number> = new Set([
 ])
 
 function* topLevelFields(bytes: Uint8Array): Generator<{ tag: number; end: number }> {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const tag = bytes[at++] ?? 0
     let value = 0
     for (let scale = 1, byte = 0x80; byte >= 0x80; scale *= 128) {

@@ -1,14 +1,6 @@
 /** Reads the commands that a shell script runs, far enough to see which program it starts. The script itself is not run. */
 import { basename, dirname, resolve } from 'node:path'
-import {
-  type CaseItem,
-  type Command,
-  type Node,
-  parse,
-  type Script,
-  type Word,
-  type WordPart,
-} from 'unbash'
+import { type Command, parse, type SyntaxNode, type Word, type WordPart } from 'unbash'
 import { checkoutAround } from '../../machine/files/read.ts'
 import { interpreterOf } from '../../subjects/shebang.ts'
 import { readManifest } from '../libraries/checkout.ts'
@@ -46,14 +38,19 @@ export function commandsOfScript(path: string, startedIn: string): ScriptCommand
 }
 
 /** Takes every branch, and every body once. */
-function commandsOf(node: Script | Node | CaseItem | undefined, shell: Shell): ScriptCommand[] {
+function commandsOf(node: SyntaxNode | undefined, shell: Shell): ScriptCommand[] {
   if (node === undefined) return []
   if (node.type === 'Command') return follow(node, shell)
-  if (node.type === 'Statement') return commandsOf(node.command, shell)
+  if (node.type === 'Statement' || node.type === 'Redirected')
+    return commandsOf(node.command, shell)
   if (node.type === 'Subshell') return commandsOf(node.body, { ...shell })
   if (node.type === 'Case') return node.items.flatMap((item) => commandsOf(item, shell))
   if (node.type === 'If')
-    return [node.clause, node.then, node.else].flatMap((part) => commandsOf(part, shell))
+    return [node.clause, node.then, ...node.elif, node.else].flatMap((part) =>
+      commandsOf(part, shell),
+    )
+  if (node.type === 'Elif')
+    return [node.clause, node.then].flatMap((part) => commandsOf(part, shell))
   if (node.type === 'While')
     return [node.clause, node.body].flatMap((part) => commandsOf(part, shell))
   if ('commands' in node) return node.commands.flatMap((part) => commandsOf(part, shell))
@@ -62,12 +59,12 @@ function commandsOf(node: Script | Node | CaseItem | undefined, shell: Shell): S
 
 /** Applies an assignment or a `cd` to the shell, and returns any other command. */
 function follow({ prefix, name, suffix }: Command, shell: Shell): ScriptCommand[] {
-  const words = [
-    ...prefix.map(
-      (variable) => `${variable.name}=${variable.value ? filled(variable.value, shell) : ''}`,
-    ),
-    ...(name ? [name, ...suffix] : []).map((word) => filled(word, shell)),
-  ]
+  const words = [...prefix, ...(name ? [name] : []), ...suffix].flatMap((part) => {
+    if (part.type === 'Word') return filled(part, shell)
+    // The rest are redirections.
+    if (part.type !== 'Assignment') return []
+    return `${part.name}=${part.value.type === 'Word' ? filled(part.value, shell) : ''}`
+  })
   const wrapperAt = words.findIndex((word) => WRAPPER.test(word))
   const startAt = words.findIndex(
     (word, at) =>
@@ -90,14 +87,20 @@ function filled(word: Word | WordPart, shell: Shell): string {
   const variable = (name: string) => (name === 'PWD' ? shell.cwd : shell.variables.get(name))
   if ('parameter' in word) {
     const value = variable(word.parameter)
-    if (value && word.operator === '%' && word.operand?.text === '/*') return dirname(value)
-    const isDefault = word.operator === ':-' || word.operator === '-'
-    if (isDefault) return value ?? (word.operand ? filled(word.operand, shell) : '')
-    return (word.operator === undefined ? value : undefined) ?? word.text
+    const { operation } = word
+    if (operation === undefined) return value ?? word.text
+    if (
+      value &&
+      operation.operator === '%' &&
+      'operand' in operation &&
+      operation.operand.text === '/*'
+    )
+      return dirname(value)
+    const isDefault = operation.type === 'Default' && operation.operator.endsWith('-')
+    return isDefault ? (value ?? filled(operation.operand, shell)) : word.text
   }
   if ('script' in word) return pathFrom(commandsOf(word.script, { ...shell }).at(-1)) ?? word.text
-  if ('type' in word && word.type === 'SimpleExpansion')
-    return variable(word.text.slice(1)) ?? word.text
+  if (word.type === 'SimpleExpansion') return variable(word.text.slice(1)) ?? word.text
   if ('parts' in word && word.parts) return word.parts.map((part) => filled(part, shell)).join('')
   return 'value' in word ? word.value : word.text
 }

@@ -69,8 +69,7 @@ export const traceOptions = {
 }
 
 export type TraceSubject =
-  | { readonly files: readonly string[] }
-  | { readonly request: TargetRequest }
+  { readonly files: readonly string[] } | { readonly request: TargetRequest }
 
 /** Returns the target or the files. Refuses any of the `given` options that do not apply to them. */
 export async function traceSubjectFrom(

@@ -1,5 +1,4 @@
 /** The calls with which an adapter reaches a running member. Disposal ends whatever they started. */
-import { setMaxListeners } from 'node:events'
 import { get, type IncomingMessage } from 'node:http'
 import { connect } from 'node:net'
 import { basename, extname } from 'node:path'
@@ -28,7 +27,6 @@ export class MemberAccess implements AsyncDisposable {
 
   constructor(member: Member, start: Start) {
     const { signal } = this.#closed
-    setMaxListeners(0, signal)
     this.#start = start
     this.member = {
       ...member,

@@ -115,7 +115,7 @@ export class HostConnector implements AsyncDisposable {
     const lines = command.lines()
     const greeting = await this.#withTimeout(CONNECT_MS_MAX, command, async () => {
       // Some hosts print a login banner first.
-      for (let last = ''; ; ) {
+      for (let last = ''; ;) {
         const { value, done } = await lines.next()
         if (done === true) return last
         last = value

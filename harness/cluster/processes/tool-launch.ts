@@ -149,7 +149,7 @@ function inliningOptions(node: string): string[] {
   const found = node.includes('/') ? node : findProgram(node)
   const path = found !== undefined && existsSync(found) ? realpathSync(found) : undefined
   if (path !== undefined && !knowsMaglevInlining.has(path)) {
-    const isCurrent = path === process.execPath && Number.parseInt(process.versions.node, 10) >= 22
+    const isCurrent = path === process.execPath
     knowsMaglevInlining.set(path, isCurrent || readFileSync(path).includes('maglev_inlining'))
   }
   const hasMaglev = knowsMaglevInlining.get(path ?? '')

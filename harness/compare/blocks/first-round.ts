@@ -68,7 +68,7 @@ export async function measureFirstRound(
   let choice = firstChoice(draft, request)
   /** The attempts of failed rounds that were set aside. */
   let suspects: WarmUpRun[] = []
-  for (let isSuspected = false; ; ) {
+  for (let isSuspected = false; ;) {
     const tried = await tryRound(draft, choice, request, context)
     const { pairing, round, attempts } = tried
     if (context.signal.aborted) return { ...round, blocks: [], pairing: draft }

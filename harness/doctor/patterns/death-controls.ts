@@ -21,13 +21,7 @@ import {
 
 /** `inseparable`: its pattern also matches lines that mean something else. */
 export type FailedControl =
-  | 'healthy'
-  | 'table'
-  | 'repeated'
-  | 'restart'
-  | 'buffered'
-  | 'inseparable'
-  | 'pause'
+  'healthy' | 'table' | 'repeated' | 'restart' | 'buffered' | 'inseparable' | 'pause'
 
 export type Wording = {
   readonly example: Example

@@ -9,8 +9,6 @@ const STEP_BYTES = { gzip: 2 ** 14, zstd: 2 ** 11 }
 const OPTIONS = { chunkSize: 2 ** 16 }
 
 export async function* decompress(name: string, format: 'gzip' | 'zstd', chunks: Chunks): Chunks {
-  if (format === 'zstd' && !('createZstdDecompress' in zlib))
-    throw new Error('zstd needs Node 22.15 or later')
   const stream = format === 'gzip' ? zlib.createGunzip(OPTIONS) : zlib.createZstdDecompress(OPTIONS)
   // Iterating the stream itself would discard its buffered output on an error.
   const output: Uint8Array[] = []

@@ -2,7 +2,6 @@
 import { formatBytes } from '../../../analysis/formatting/format.ts'
 import { doctorCheck, type Examiner, type Machine, warnUnless } from './doctor-check.ts'
 
-const NODE_MAJOR_MIN = 20
 const MEMORY_AVAILABLE_BYTES_MIN = 512 * 1024 * 1024
 const SLOW_CLOCKS = ['hpet', 'acpi_pm', 'refined-jiffies', 'jiffies']
 
@@ -15,12 +14,9 @@ export const HOST_CHECKS: readonly Examiner[] = [
   virtualization,
 ]
 
+/** The executable has already refused a Node that is too old. */
 function node({ nodeVersion }: Machine) {
-  const major = Number(nodeVersion.replace(/^v/, '').split('.')[0])
-  if (major >= NODE_MAJOR_MIN) return { ...doctorCheck('Node', 'ok', nodeVersion), required: true }
-  const detail = `${nodeVersion}: needs ${NODE_MAJOR_MIN}`
-  const advice = 'Install a current version from https://nodejs.org/en/download'
-  return { ...doctorCheck('Node', 'missing', detail, advice), required: true }
+  return { ...doctorCheck('Node', 'ok', nodeVersion), required: true }
 }
 
 function cores(machine: Machine) {

@@ -9,8 +9,6 @@ import { isRootRequested } from './runs-as.ts'
 import { capabilityArguments, SUDO_VARIABLE, type SudoUser } from './sudo-user.ts'
 import { type Account, userVariables } from './user-variables.ts'
 
-const [F_SETFD, NO_FLAGS] = [2, 0]
-
 /** Returns only if that is impossible, after a warning. The command then runs as root. */
 export async function becomeSudoUser(): Promise<void> {
   const uid = Number(process.env['SUDO_UID'])
@@ -42,7 +40,8 @@ export async function becomeSudoUser(): Promise<void> {
     if (isRootRequested())
       process.stderr.write('Builds and members run as root, because SWIMBENCH_AS_ROOT is set.\n')
     const command = [process.execPath, ...process.execArgv, ...process.argv.slice(1)]
-    await replaceProcess([user.setpriv, ...args, ...command], {
+    // The process keeps its id, so signals and the exit code need no forwarding.
+    process.execve?.(user.setpriv, [user.setpriv, ...args, ...command], {
       ...process.env,
       ...userVariables(user.name, account, rootDefault('HOME')),
       [SUDO_VARIABLE]: JSON.stringify(user),
@@ -76,20 +75,4 @@ function capabilitiesIn(status: string): number[] {
   const [, mask = '0'] = /^CapEff:\s*([\da-f]+)$/m.exec(status) ?? []
   const bits = [...BigInt(`0x${mask}`).toString(2)].reverse()
   return bits.flatMap((bit, number) => (bit === '1' ? [number] : []))
-}
-
-/** The process keeps its id, so signals and the exit code need no forwarding. Node 20 has no `process.execve`. */
-async function replaceProcess(
-  words: readonly string[],
-  environment: NodeJS.ProcessEnv,
-): Promise<never> {
-  const { default: koffi } = await import('koffi')
-  const libc = koffi.load(null)
-  const fcntl = libc.func('int fcntl(int, int, int)')
-  const execve = libc.func('int execve(const char *, const char **, const char **)')
-  // Node has marked its standard streams to be closed on exec.
-  for (const descriptor of [0, 1, 2]) fcntl(descriptor, F_SETFD, NO_FLAGS)
-  const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`)
-  execve(words[0], [...words, null], [...variables, null])
-  throw new Error(`execve failed with error ${koffi.errno()}`)
 }

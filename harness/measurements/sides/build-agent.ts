@@ -41,7 +41,6 @@ import { type AgentDefaults, agentDefaults } from './commit-defaults.ts'
 const AGENT_ENTRY = join('dist', 'agent', 'main.js')
 export const AGENT_PARTS: readonly string[] = [
   'dist/agent',
-  'dist/packaging/fallbacks',
   'dist/node_modules/@opentelemetry',
   'package-lock.json',
 ]
@@ -49,7 +48,6 @@ export const AGENT_PARTS: readonly string[] = [
 const NOT_FOR_AGENT = /^package\.json$|^(?:test|results|traces)\//
 /** Older commits have only the build of the whole package. */
 const AGENT_BUILD = 'packaging/build-agent.ts'
-const RUNS_TYPESCRIPT = Number.parseInt(process.versions.node, 10) >= 24
 
 const PROJECT_ADVICE = `Write an adapter with swimbench doctor './mine --bind {address} --join {seeds}' --save, and give it a build command. Or pass both commands: --build 'cargo build --release' --start './target/release/mine --bind {address} --join {seeds}'`
 
@@ -186,8 +184,7 @@ async function cachedBuild(
 async function compile(steps: BuildSteps, tree: string, cache: string): Promise<string> {
   const installed = await install(steps, tree, cache)
   const step = { doing: `compiling ${steps.name}` }
-  const node = RUNS_TYPESCRIPT ? process.execPath : join(tree, 'node_modules/.bin/node')
-  if (existsSync(join(tree, AGENT_BUILD))) await steps.run(step, node, [AGENT_BUILD])
+  if (existsSync(join(tree, AGENT_BUILD))) await steps.run(step, process.execPath, [AGENT_BUILD])
   else await steps.run(step, 'npm', ['run', 'build'])
   if (existsSync(join(tree, AGENT_ENTRY))) return installed
   throw new UnmeasurableError(`the build of ${steps.name} did not produce ${AGENT_ENTRY}`, {
@@ -197,7 +194,7 @@ async function compile(steps: BuildSteps, tree: string, cache: string): Promise<
 
 /** Large packages of swimbench that neither the agent nor its build uses. */
 const TOOL_PACKAGES =
-  '0x clinic knip publint fast-check playwright-core @biomejs/biome @duckdb/node-api @resvg/resvg-js'
+  '0x clinic node knip publint fast-check playwright-core @biomejs/biome @duckdb/node-api @resvg/resvg-js'
 
 /** Installs packages with `npm ci`, or takes them from a build with the same digest. Returns that digest. */
 async function install(steps: BuildSteps, tree: string, cache: string): Promise<string> {
@@ -239,11 +236,7 @@ function unusedPackages(tree: string): string[] {
   const buildsAgentAlone = existsSync(join(tree, AGENT_BUILD))
   if (!buildsAgentAlone && !readManifest(tree, 'packaging/build.ts').includes('--noCheck'))
     return []
-  return [
-    ...TOOL_PACKAGES.split(' '),
-    ...(RUNS_TYPESCRIPT ? ['node'] : []),
-    ...(buildsAgentAlone ? ['echarts'] : []),
-  ]
+  return [...TOOL_PACKAGES.split(' '), ...(buildsAgentAlone ? ['echarts'] : [])]
 }
 
 /** The project's own version is left out, so that a release shares the packages of its parent. */

@@ -40,7 +40,7 @@ export function agentDefaults(
 ): AgentDefaults {
   const configure = configureOf(entry, preset)
   const own = configure(preset)
-  const nodeFlags = nodeFlagsOfBuild(entry)(1, own.probeIntervalMs, process.versions.node)
+  const nodeFlags = nodeFlagsOfBuild(entry)(1, own.probeIntervalMs)
   const commandLine = readManifest(dirname(entry), `process/command-line${extname(entry)}`)
   const reportMs = /\bconst REPORT_MS = ([\d_e.]+)/.exec(commandLine)?.[1]?.replaceAll('_', '')
   return {

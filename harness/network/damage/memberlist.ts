@@ -86,7 +86,7 @@ function claimsMemoryIn(bytes: Uint8Array, layer: Layer | undefined, depth: numb
     return true
   const hasSizes = bytes[0] === TYPES.pushPull || bytes[0] === TYPES.user
   const headerEnd = hasSizes ? 1 + (readValue(bytes.subarray(1))?.whole.length ?? 0) : 0
-  for (let at = mapOffset(bytes) ?? bytes.length; at < bytes.length; ) {
+  for (let at = mapOffset(bytes) ?? bytes.length; at < bytes.length;) {
     const { kind, value, body } = tokenAt(bytes, at)
     const isSize = kind === 'integer' ? at < headerEnd : kind !== 'other'
     if (isSize && HARMFUL_MIN < value && value <= HARMFUL_MAX) return true

@@ -61,7 +61,7 @@ export function mapOffset(bytes: Uint8Array): number | undefined {
 /** Mutates a message of type bytes and maps by value, except for `byteShare` of them. Others are mutated by byte. */
 export function mutateMessage(bytes: Uint8Array, random: Random, byteShare = 0.3): Uint8Array {
   const maps: { readonly start: number; readonly map: Value }[] = []
-  for (let start = mapOffset(bytes) ?? bytes.length; ; ) {
+  for (let start = mapOffset(bytes) ?? bytes.length; ;) {
     const map = readValue(bytes.subarray(start))
     if (map?.kind !== 'map') break
     maps.push({ start, map })

@@ -95,7 +95,7 @@ function servePackets(): boolean {
 }
 
 const chunk = Buffer.alloc(64 * 1024)
-for (let partialLine = ''; ; ) {
+for (let partialLine = ''; ;) {
   if (!servePackets()) continue
   const sizeBytes = readSync(REQUESTS_FD, chunk)
   if (sizeBytes === 0) break

@@ -76,7 +76,7 @@ export class SendBatch {
   /** Sends all packets in the batch. Returns the number of packets that the kernel refused. */
   send(): number {
     let refused = 0
-    for (let slot = 0; slot < this.count; ) {
+    for (let slot = 0; slot < this.count;) {
       const messages = this.#pointer + slot * MESSAGE * 4
       const sent = sendmmsg(this.#fd, messages, this.count - slot, MSG_DONTWAIT)
       // An error applies to the first packet only, so the rest are still tried.

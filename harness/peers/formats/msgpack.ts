@@ -4,12 +4,7 @@
  */
 
 export type Packable =
-  | null
-  | boolean
-  | number
-  | string
-  | Packable[]
-  | { readonly [key: string]: Packable }
+  null | boolean | number | string | Packable[] | { readonly [key: string]: Packable }
 
 /** Numbers are unsigned integers of up to 32 bits. */
 export function pack(value: Packable): string {

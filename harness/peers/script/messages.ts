@@ -30,8 +30,7 @@ export type Envelope = {
 export type SyncRequest = { readonly from: Address; readonly to: Address; readonly isJoin: boolean }
 
 export type Effect =
-  | ({ readonly kind: 'send' } & Envelope)
-  | ({ readonly kind: 'sync' } & SyncRequest)
+  ({ readonly kind: 'send' } & Envelope) | ({ readonly kind: 'sync' } & SyncRequest)
 
 /** What a scenario can do to a peer. `join` also restarts one. */
 export type PeerChange = 'join' | 'leave' | 'crash' | 'pause' | 'resume'

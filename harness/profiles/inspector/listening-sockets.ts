@@ -25,7 +25,7 @@ export async function nextSocket(
 ): Promise<BoundSocket | undefined> {
   const deadlineMs = performance.now() + OPEN_MS_MAX
   // The last look comes after the deadline, because this process may have stalled until then.
-  for (let isLate = false; !isLate; ) {
+  for (let isLate = false; !isLate;) {
     isLate = performance.now() >= deadlineMs
     const socket = (await listeningSockets(pid)).find((one) => !known.includes(localAddress(one)))
     if (socket !== undefined) return socket

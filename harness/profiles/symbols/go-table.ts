@@ -169,7 +169,7 @@ export class GoTable {
     const tree = entry.readUInt32LE(functionBytes + 4 * (tables + INLINE_TREE_DATA))
     if (indexes === 0 || tree === NO_DATA) return []
     const names: string[] = []
-    for (let index = this.#valueAt(indexes, offset); index >= 0; ) {
+    for (let index = this.#valueAt(indexes, offset); index >= 0;) {
       const call = this.#elf.readAt(this.#functionData + tree + index * callBytes, callBytes)
       const nameAt = call.length < callBytes ? -1 : call.readInt32LE(offsets.nameAt)
       if (this.#names[nameAt - 1] !== 0 || names.length === INLINE_DEPTH_MAX) return []
@@ -192,7 +192,7 @@ export class GoTable {
       }
       return value
     }
-    for (let [value, end] = [-1, 0]; ; ) {
+    for (let [value, end] = [-1, 0]; ;) {
       const change = varint()
       if (change === 0 && at > table + 1) return -1
       value += (change >>> 1) ^ -(change & 1)

@@ -13,8 +13,7 @@ type Run = Omit<RunOptions, 'signal' | 'program'> &
 export type SimulationRequest = Run | 'end'
 
 export type SimulationAnswer =
-  | { readonly progress: RunProgress }
-  | { readonly record: RunRecord; readonly progress?: never }
+  { readonly progress: RunProgress } | { readonly record: RunRecord; readonly progress?: never }
 
 const { environment, isHosted } = workerData as {
   environment: RunRecord['environment']

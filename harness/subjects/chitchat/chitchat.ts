@@ -35,7 +35,7 @@ export const chitchatCrate = crateLibrary({
   name: 'chitchat',
   pinned: '0.13.0',
   oldest: '0.10.0',
-  toolchainMin: '1.86',
+  toolchainMin: '1.100',
   sources: ['main.rs', 'exercise.rs', 'log.rs'],
   legacyFeatures: { 'before-0-12': { until: '0.12.0', lacks: /pub protocol_version:/ } },
 })

@@ -27,7 +27,7 @@ export const library: Library = {
   name: 'dskit',
   pinned: PINNED,
   supported: `commits from March 2025 to ${PINNED}`,
-  toolchainMin: '1.26',
+  toolchainMin: '1.27',
   files: [
     'member.go',
     'updates.go',

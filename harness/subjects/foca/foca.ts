@@ -66,7 +66,7 @@ const CRATE = {
   name: 'foca',
   pinned: '2.0.0',
   oldest: '0.11.0',
-  toolchainMin: '1.88',
+  toolchainMin: '1.100',
   legacyFeatures: {
     'no-broadcast-sender': { until: '0.14.0', lacks: /sender: Option<&T>/ },
     'unframed-broadcasts': { until: '0.17.0', lacks: /type Key: Invalidates/ },

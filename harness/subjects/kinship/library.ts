@@ -10,7 +10,7 @@ export const library: Library = {
   pinned: '0.4.0',
   supported: '0.1.0 to 0.4.0',
   toolchain: python,
-  toolchainMin: '3.11',
+  toolchainMin: '3.15',
   files: ['member.py', 'requirements.txt'],
   isIn: (folder) => /^name\s*=\s*["']kinship["']/m.test(readManifest(folder, 'pyproject.toml')),
   async compile(build) {

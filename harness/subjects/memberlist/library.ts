@@ -28,7 +28,7 @@ export const library: Library = {
   name: 'memberlist',
   pinned: 'v0.7.0',
   supported: 'v0.2.2 to v0.7.0',
-  toolchainMin: '1.25',
+  toolchainMin: '1.27',
   files: [...SOURCES, 'go.mod', 'go.sum'],
   async compile(build) {
     try {

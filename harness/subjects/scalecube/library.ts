@@ -15,7 +15,7 @@ export const library: Library = {
   pinned: '2.7.10',
   supported: '2.7.1 to 2.7.10',
   toolchain: java,
-  toolchainMin: '17',
+  toolchainMin: '25',
   files: [MEMBER, 'pom.xml', LOCK_FILE],
   isIn: (folder) =>
     readManifest(folder, 'cluster/pom.xml').includes('<artifactId>scalecube-cluster</artifactId>'),

@@ -7,6 +7,6 @@ export const library: Library = {
   name: 'serf',
   pinned: 'v0.11.0',
   supported: 'v0.10.0 to v0.11.0',
-  toolchainMin: '1.26',
+  toolchainMin: '1.27',
   files: ['member.go', 'features.go', 'exercise.go', 'go.mod', 'go.sum'],
 }

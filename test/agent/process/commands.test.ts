@@ -1,7 +1,7 @@
 /** A line of stdin parses to a command or an error message, and never throws. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { parseCommand } from '../../../agent/process/commands.ts'
 
 test('every command of the contract is read', () => {
@@ -37,7 +37,7 @@ test('an invalid command is rejected with the reason', () => {
   }
 })
 
-test('no line throws', () => {
-  fc.assert(fc.property(fc.string(), (line) => parseCommand(line).ok === false || true))
-  fc.assert(fc.property(fc.json(), (line) => typeof parseCommand(line).ok === 'boolean'))
+test('no line throws', async () => {
+  await fc.assert(fc.property(fc.string(), (line) => parseCommand(line).ok === false || true))
+  await fc.assert(fc.property(fc.json(), (line) => typeof parseCommand(line).ok === 'boolean'))
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Dissemination } from '../../../agent/protocol/dissemination.ts'
 import { LIMITS, Refusals } from '../../../agent/protocol/limits.ts'
 import type { MemberUpdate } from '../../../agent/protocol/message.ts'
@@ -26,8 +26,8 @@ describe('the dissemination queue', () => {
     assert.deepEqual(queue.take(10, 5), [alive('b')])
   })
 
-  test('sends each update a limited number of times and then drops it', () => {
-    fc.assert(
+  test('sends each update a limited number of times and then drops it', async () => {
+    await fc.assert(
       fc.property(
         fc.uniqueArray(fc.string(), { maxLength: 30 }),
         fc.integer({ min: 1, max: 8 }),

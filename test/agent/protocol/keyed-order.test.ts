@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { KeyedOrder } from '../../../agent/protocol/keyed-order.ts'
 import { seededRandom } from '../../../agent/runtime/random.ts'
 
-test('every number comes once a round', () => {
-  fc.assert(
+test('every number comes once a round', async () => {
+  await fc.assert(
     fc.property(fc.nat(), fc.integer({ min: 1, max: 300 }), (seed, size) => {
       const order = new KeyedOrder(size, seededRandom(seed, 0))
       for (let round = 0; round < 3; round++) {

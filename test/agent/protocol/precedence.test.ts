@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Status } from '../../../agent/protocol/message.ts'
 import {
   areFarApart,
@@ -25,12 +25,12 @@ describe('a member update', () => {
     assert.equal(supersedes({ status: 'alive', incarnation: 1 }, known), false)
   })
 
-  test('never replaces itself', () => {
-    fc.assert(fc.property(claim, (one) => !supersedes(one, one)))
+  test('never replaces itself', async () => {
+    await fc.assert(fc.property(claim, (one) => !supersedes(one, one)))
   })
 
-  test('either replaces a different update or is replaced by it, never both', () => {
-    fc.assert(
+  test('either replaces a different update or is replaced by it, never both', async () => {
+    await fc.assert(
       fc.property(claim, claim, (one, other) => {
         const isSame = one.status === other.status && one.incarnation === other.incarnation
         return isSame || supersedes(one, other) !== supersedes(other, one)
@@ -38,21 +38,21 @@ describe('a member update', () => {
     )
   })
 
-  test('has transitive precedence', () => {
-    fc.assert(
+  test('has transitive precedence', async () => {
+    await fc.assert(
       fc.property(claim, claim, claim, (a, b, c) => {
         return !(supersedes(b, a) && supersedes(c, b)) || supersedes(c, a)
       }),
     )
   })
 
-  test('in any order of arrival leaves the same view', () => {
+  test('in any order of arrival leaves the same view', async () => {
     const news = fc
       .array(claim, { minLength: 1 })
       .chain((claims) =>
         fc.tuple(fc.constant(claims), fc.shuffledSubarray(claims, { minLength: claims.length })),
       )
-    fc.assert(
+    await fc.assert(
       fc.property(news, ([claims, shuffled]) => {
         const settle = (arriving: typeof claims): string => {
           const { status, incarnation } = arriving.reduce((known, update) =>
@@ -76,8 +76,8 @@ describe('no claim about a member is final:', () => {
     ),
   })
 
-  test('the member refutes any, and the same claim cannot undo that', () => {
-    fc.assert(
+  test('the member refutes any, and the same claim cannot undo that', async () => {
+    await fc.assert(
       fc.property(anyClaim, (claim) => {
         const refutation = {
           status: 'alive',
@@ -90,8 +90,8 @@ describe('no claim about a member is final:', () => {
     )
   })
 
-  test('precedence nevertheless has no cycles', () => {
-    fc.assert(
+  test('precedence nevertheless has no cycles', async () => {
+    await fc.assert(
       fc.property(fc.array(anyClaim, { minLength: 2, maxLength: 200 }), (claims) => {
         const [first, ...others] = claims as [(typeof claims)[0], ...typeof claims]
         const chain = [first]

@@ -1,7 +1,7 @@
 /** A list backed by a roster must behave like an ordinary list with the same members, while storing less. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Member } from '../../../agent/protocol/member.ts'
 import { MemberList } from '../../../agent/protocol/member-list.ts'
 import type { MemberUpdate, Status } from '../../../agent/protocol/message.ts'
@@ -43,8 +43,8 @@ const byMember = (one: MemberUpdate, other: MemberUpdate) => (one.member < other
 const anyChanges = fc.array(anyChange, { maxLength: 40 })
 
 describe('a member list with a roster', () => {
-  test('has the same members, counts and synced state as an ordinary list', () => {
-    fc.assert(
+  test('has the same members, counts and synced state as an ordinary list', async () => {
+    await fc.assert(
       fc.property(anyChanges, (changes) => {
         const [met, given] = lists(changes)
         assert.deepEqual(given.counts, met.counts)
@@ -62,8 +62,8 @@ describe('a member list with a roster', () => {
     )
   })
 
-  test('gives every active member a turn in time, and no other member', () => {
-    fc.assert(
+  test('gives every active member a turn in time, and no other member', async () => {
+    await fc.assert(
       fc.property(anyChanges, (changes) => {
         const [, given] = lists(changes)
         const active = given.activeCount - 1
@@ -80,8 +80,8 @@ describe('a member list with a roster', () => {
     )
   })
 
-  test('gets the same updates from a sync of differences as from a full list', () => {
-    fc.assert(
+  test('gets the same updates from a sync of differences as from a full list', async () => {
+    await fc.assert(
       fc.property(anyChanges, anyChanges, (own, others) => {
         const roster = new Roster(ADDRESSES)
         const [listener, teller] = [own, others].map((changes, at) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type Member, newMember } from '../../../agent/protocol/member.ts'
 import { RoundRobin } from '../../../agent/protocol/round-robin.ts'
 import { seededRandom } from '../../../agent/runtime/random.ts'
@@ -11,8 +11,8 @@ function membersOf(size: number): Member[] {
   )
 }
 
-test('every member is probed exactly once a round', () => {
-  fc.assert(
+test('every member is probed exactly once a round', async () => {
+  await fc.assert(
     fc.property(fc.integer(), fc.integer({ min: 1, max: 30 }), (seed, size) => {
       const order = new RoundRobin('probeIndex', seededRandom(seed, 0))
       const members = membersOf(size)

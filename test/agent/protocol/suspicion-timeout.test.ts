@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 
@@ -36,8 +36,8 @@ test('the minimum applies at once if the cluster is too small for confirmations'
   assert.equal(suspicionTimeoutMs(PRESETS.lan, 2, 0), 4000)
 })
 
-test('more confirmations never lengthen it, and it never falls below the minimum', () => {
-  fc.assert(
+test('more confirmations never lengthen it, and it never falls below the minimum', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 5000 }),
       fc.nat({ max: 20 }),

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Timers } from '../../../agent/protocol/timers.ts'
 
-test('timers fall due in order of time, whatever the order they were set in', () => {
-  fc.assert(
+test('timers fall due in order of time, whatever the order they were set in', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat()), (times) => {
       const timers = new Timers<number>()
       for (const atMs of times) timers.schedule(atMs, atMs)
@@ -22,8 +22,8 @@ test('timers fall due in order of time, whatever the order they were set in', ()
   )
 })
 
-test('cancelled timers neither fire nor count as next', () => {
-  fc.assert(
+test('cancelled timers neither fire nor count as next', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat({ max: 50 }), fc.boolean())), (plan) => {
       const timers = new Timers<number>()
       const set = plan.map(([atMs, keep]) => ({ keep, atMs, timer: timers.schedule(atMs, atMs) }))
@@ -37,8 +37,8 @@ test('cancelled timers neither fire nor count as next', () => {
   )
 })
 
-test('of timers with the same time, the one that was scheduled first fires first', () => {
-  fc.assert(
+test('of timers with the same time, the one that was scheduled first fires first', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(2), fc.boolean()), { maxLength: 1000 }), (plan) => {
       const timers = new Timers<number>()
       const set = plan.map(([atMs], index) => timers.schedule(atMs, index))

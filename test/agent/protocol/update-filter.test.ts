@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { LIMITS } from '../../../agent/protocol/limits.ts'
 import type { MemberUpdate } from '../../../agent/protocol/message.ts'
 import { B, Bench, bare, C, D, SELF, STRANGER } from '../../support/bench.ts'
@@ -96,7 +96,7 @@ describe('an update whose incarnation is far from the known one', () => {
   })
 })
 
-test('an update for which isOld is true changes nothing when it is received', () => {
+test('an update for which isOld is true changes nothing when it is received', async () => {
   const about = fc.constantFrom(SELF, C, D, STRANGER)
   const claim = fc.record({
     member: about,
@@ -109,7 +109,7 @@ test('an update for which isOld is true changes nothing when it is received', ()
     maxLength: 40,
   })
   let old = 0
-  fc.assert(
+  await fc.assert(
     fc.property(story, (claims) => {
       const bench = new Bench({ gossipIntervalMs: 200 }, [B, C, D])
       for (const [{ by, ...said }, gapMs] of claims) {

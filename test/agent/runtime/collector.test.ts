@@ -88,15 +88,10 @@ describe('collecting between probes', () => {
 })
 
 describe('suspending the compiler', () => {
-  test('applies to idle agents on Node 24, and Node 22 gets no flags', () => {
-    const compilers = [
-      [1000, '24.1.0'],
-      [10, '24.1.0'],
-      [1000, '22.15.0'],
-    ] as const
+  test('applies only to idle agents', () => {
     assert.deepEqual(
-      compilers.map(([ms, node]) => compilerOf(node, agentNodeFlags(1, ms, node))),
-      ['in-thread', 'concurrent', undefined],
+      [1000, 10].map((ms) => compilerOf(agentNodeFlags(1, ms))),
+      ['in-thread', 'concurrent'],
     )
   })
 

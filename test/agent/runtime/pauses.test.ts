@@ -4,12 +4,12 @@ import { describe, test } from 'node:test'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type GcPause, observeGarbageCollection, Pauses } from '../../../agent/runtime/pauses.ts'
 
 describe('durations', () => {
-  test('are counted, summed and maximised in whole nanoseconds', () => {
-    fc.assert(
+  test('are counted, summed and maximised in whole nanoseconds', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.double({ min: 0, max: 1000, noNaN: true })), (durationsMs) => {
         const pauses = new Pauses()
         for (const durationMs of durationsMs) pauses.add(durationMs)

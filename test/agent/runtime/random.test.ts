@@ -1,7 +1,7 @@
 /** Seeded sequences are reproducible, distinct and uniform. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { seededRandom } from '../../../agent/runtime/random.ts'
 
 const draw = (random: () => number, count: number) => Array.from({ length: count }, random)
@@ -12,8 +12,8 @@ describe('a seeded sequence', () => {
     assert.deepEqual(first, [746589288, 3701515103, 575808428])
   })
 
-  test('stays within [0, 1) and repeats for its seed and index', () => {
-    fc.assert(
+  test('stays within [0, 1) and repeats for its seed and index', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeNat(), fc.nat(1000), (seed, index) => {
         const values = draw(seededRandom(seed, index), 50)
         assert.ok(values.every((value) => 0 <= value && value < 1))

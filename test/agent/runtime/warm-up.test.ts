@@ -52,15 +52,15 @@ for (const [name, chosen] of Object.entries(drivers)) {
       skip: platform() !== 'linux' && 'open sockets are counted in /proc, which only Linux has',
     }, async () => {
       // The first warm-up opens the descriptors that the thread keeps.
-      await warmUp(OPTIONS, driver(), true)
+      await warmUp(OPTIONS, driver())
       const before = openSockets()
-      await warmUp(OPTIONS, driver(), true)
+      await warmUp(OPTIONS, driver())
       // Connections of earlier test files may close meanwhile.
       assert.deepEqual(openSockets().difference(before), new Set())
     })
 
     test('does not affect the counters of the real agents', async () => {
-      await warmUp(OPTIONS, driver(), true)
+      await warmUp(OPTIONS, driver())
       const said: FromProtocolThread[] = []
       const post = (message: FromProtocolThread) => said.push(message)
       const group = await AgentGroup.open(OPTIONS, {

@@ -32,7 +32,10 @@ function only(spans: readonly ReceivedSpan[]): ReceivedSpan {
 /** A span's events, in nanoseconds from its start. */
 function moments(span: ReceivedSpan): [name: string, sinceNs: number][] {
   const startNs = BigInt(span.startTimeUnixNano)
-  return span.events.map(({ name, timeUnixNano }) => [name, Number(BigInt(timeUnixNano) - startNs)])
+  return (span.events ?? []).map(({ name, timeUnixNano }) => [
+    name,
+    Number(BigInt(timeUnixNano) - startNs),
+  ])
 }
 
 describe('a probe cycle', () => {

@@ -1,7 +1,7 @@
 /** Span times are close to the wall clock, and exact relative to each other. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { monotonicClock, nanoseconds } from '../../../agent/runtime/clock.ts'
 import { WallTime } from '../../../agent/telemetry/wall-time.ts'
 
@@ -16,10 +16,10 @@ test('the current monotonic time converts to the current wall-clock time', () =>
   assert.ok(Math.abs(seconds * 1000 + ns / 1e6 - Date.now()) < 1000)
 })
 
-test('differences are exact to the nanosecond, over days', () => {
+test('differences are exact to the nanosecond, over days', async () => {
   const nowNs = nanoseconds(clock.nowMs())
   const aroundNow = fc.integer({ min: -3 * 86_400, max: 3 * 86_400 })
-  fc.assert(
+  await fc.assert(
     fc.property(
       aroundNow,
       fc.nat(999_999_999),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { addressBytes, parseAddress, writeIpv4 } from '../../../agent/wire/address.ts'
 import { bytesOf, ipv4Address } from '../../../agent/wire/address-cache.ts'
 
@@ -8,8 +8,8 @@ const ipv4 = fc
   .tuple(fc.ipV4(), fc.integer({ min: 0, max: 0xffff }))
   .map(([host, port]) => `${host}:${port}`)
 
-test('a cached conversion equals the computed one', () => {
-  fc.assert(
+test('a cached conversion equals the computed one', async () => {
+  await fc.assert(
     fc.property(ipv4, (address) => {
       const bytes = addressBytes(address)
       assert.deepEqual(bytesOf(address), bytes)
@@ -22,9 +22,9 @@ test('a cached conversion equals the computed one', () => {
   )
 })
 
-test('the fast IPv4 writer accepts exactly what the parser does', () => {
+test('the fast IPv4 writer accepts exactly what the parser does', async () => {
   const typo = fc.constantFrom('', '0', '00', '9', '.', ':', ' ', 'a', '[')
-  fc.assert(
+  await fc.assert(
     fc.property(ipv4, fc.nat(21), fc.nat(3), typo, (address, at, removed, inserted) => {
       const text = address.slice(0, at) + inserted + address.slice(at + removed)
       assert.equal(writeIpv4(text, new Uint8Array(6), 0), parseAddress(text)?.family === 4, text)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { isIPv6 } from 'node:net'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   addressBytes,
   addressFromBytes,
@@ -11,8 +11,8 @@ import {
 import { address } from '../../support/arbitrary-messages.ts'
 
 describe('an address', () => {
-  test('is the same text after bytes and back, and after parsing and formatting', () => {
-    fc.assert(
+  test('is the same text after bytes and back, and after parsing and formatting', async () => {
+    await fc.assert(
       fc.property(address, (one) => {
         assert.equal(addressFromBytes(addressBytes(one) ?? new Uint8Array(6)), one)
         const parsed = parseAddress(one)
@@ -38,9 +38,9 @@ describe('an address', () => {
     }
   })
 
-  test('is read as strictly as the platform reads IPv6', () => {
+  test('is read as strictly as the platform reads IPv6', async () => {
     const group = fc.constantFrom('0', '1', 'ffff', '12345', 'g', '', '1.2.3.4')
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(group, { maxLength: 9 }), (groups) => {
         const host = groups.join(':')
         assert.equal(parseAddress(`[${host}]:1`) !== undefined, isIPv6(host), host)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   MESSAGE_BYTES_MAX_BARE,
   type MemberUpdate,
@@ -21,8 +21,8 @@ function encoded(one: Message, self = SELF): Uint8Array {
 }
 
 describe('a message', () => {
-  test('survives encoding and decoding', () => {
-    fc.assert(
+  test('survives encoding and decoding', async () => {
+    await fc.assert(
       fc.property(message, address, (one, self) => {
         const decoded = decodeMessage(encoded(one, self), self, KEY)
         assert.deepEqual(decoded, { ok: true, value: one })
@@ -39,8 +39,8 @@ describe('a message', () => {
     assert.equal(encoded({ kind: 'ping', sequence: 1, context, updates: [] }).length, 40)
   })
 
-  test('is never larger than the protocol counts on', () => {
-    fc.assert(
+  test('is never larger than the protocol counts on', async () => {
+    await fc.assert(
       fc.property(message, (one) => {
         const news = one.updates.reduce((sum, update) => sum + updateSizeBytes(update, SELF), 0)
         return encoded(one).length <= MESSAGE_BYTES_MAX_BARE + news
@@ -78,8 +78,8 @@ describe('a message', () => {
     assert.equal(decoded.value.updates[0]?.member, SELF)
   })
 
-  test('is accepted only from the address that sent it', () => {
-    fc.assert(
+  test('is accepted only from the address that sent it', async () => {
+    await fc.assert(
       fc.property(message, address, address, (one, self, other) => {
         fc.pre(self !== other)
         const decoded = decodeMessage(encoded(one, self), other, KEY)
@@ -90,8 +90,8 @@ describe('a message', () => {
 })
 
 describe('invalid datagrams', () => {
-  test('never throw, whatever they are', () => {
-    fc.assert(
+  test('never throw, whatever they are', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         assert.equal(typeof decodeMessage(bytes, SELF, KEY).ok, 'boolean')
       }),
@@ -99,8 +99,8 @@ describe('invalid datagrams', () => {
     )
   })
 
-  test('are detected when one byte is changed or the end is missing', () => {
-    fc.assert(
+  test('are detected when one byte is changed or the end is missing', async () => {
+    await fc.assert(
       fc.property(message, fc.nat(), fc.integer({ min: 1, max: 255 }), (one, at, by) => {
         const bytes = encoded(one)
         const changed = bytes.slice()
@@ -113,8 +113,8 @@ describe('invalid datagrams', () => {
     )
   })
 
-  test('with a valid tag never throw or read past the end', () => {
-    fc.assert(
+  test('with a valid tag never throw or read past the end', async () => {
+    await fc.assert(
       fc.property(message, fc.uint8Array({ maxLength: 60 }), fc.nat(), (one, tail, cut) => {
         // A forged message: the body of a true one, cut and continued with junk, sealed anew.
         const body = [...encoded(one).subarray(HEADER_BYTES), ...tail]
@@ -165,8 +165,8 @@ describe('invalid datagrams', () => {
 })
 
 /** What `updateSizeBytes` promises the protocol. */
-test('the size of an update is what it takes on the wire', () => {
-  fc.assert(
+test('the size of an update is what it takes on the wire', async () => {
+  await fc.assert(
     fc.property(member, address, (update, self) => {
       const without = encoded({ kind: 'gossip', updates: [update] }, self).length
       const withIt = encoded({ kind: 'gossip', updates: [update, update] }, self).length

@@ -1,7 +1,7 @@
 /** Captured datagrams are decoded without the cluster key, and other traffic is not mistaken for them. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Message } from '../../../agent/protocol/message.ts'
 import { clusterKeys } from '../../../agent/wire/cluster-keys.ts'
 import { encodeMessage } from '../../../agent/wire/codec.ts'
@@ -17,8 +17,8 @@ function datagram(one: Message): Uint8Array {
 }
 
 describe('a captured datagram', () => {
-  test('is decoded for every kind of message', () => {
-    fc.assert(
+  test('is decoded for every kind of message', async () => {
+    await fc.assert(
       fc.property(message, (one) => {
         const read = describeDatagram(datagram(one))
         assert.equal(read?.kind, one.kind)
@@ -50,11 +50,11 @@ describe('a captured datagram', () => {
     )
   })
 
-  test('of another protocol yields undefined, and never throws', () => {
+  test('of another protocol yields undefined, and never throws', async () => {
     const others = ['GET / HTTP/1.1\r\n\r\n', '\u0001'.repeat(40), 'ping 1 from somebody else']
     for (const text of others) assert.equal(describeDatagram(Buffer.from(text)), undefined)
     const bytes = fc.uint8Array({ maxLength: 100 })
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, bytes, (one, rest) => {
         assert.equal(describeDatagram(one.length > 0 ? one.with(0, 0x7f) : one), undefined)
         describeDatagram(Uint8Array.of(0xf5, 2, ...rest))

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { clusterKeys } from '../../../agent/wire/cluster-keys.ts'
 import { encodeMessage } from '../../../agent/wire/codec.ts'
 import { messageSizeBytes } from '../../../agent/wire/message-size.ts'
@@ -8,9 +8,9 @@ import { address, message } from '../../support/arbitrary-messages.ts'
 
 const { datagrams } = clusterKeys('sizes', undefined)
 
-test('the computed size of a message equals its encoded size', () => {
+test('the computed size of a message equals its encoded size', async () => {
   const buffer = new Uint8Array(65_536)
-  fc.assert(
+  await fc.assert(
     fc.property(message, address, (one, self) => {
       assert.equal(messageSizeBytes(one, self), encodeMessage(one, datagrams, buffer, self))
     }),

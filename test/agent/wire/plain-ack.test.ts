@@ -1,7 +1,7 @@
 /** The fast path from a plain ping to its ack agrees with the codec, and declines every other datagram. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Message } from '../../../agent/protocol/message.ts'
 import { clusterKeys } from '../../../agent/wire/cluster-keys.ts'
 import { decodeMessage, encodeMessage, HEADER_BYTES } from '../../../agent/wire/codec.ts'
@@ -32,8 +32,8 @@ function answer(bytes: Uint8Array, by: SipHash, sender = PEER): Uint8Array | und
 }
 
 describe('a plain ack', () => {
-  test('to every plain ping of the cluster is the ack that the codec would have made', () => {
-    fc.assert(
+  test('to every plain ping of the cluster is the ack that the codec would have made', async () => {
+    await fc.assert(
       fc.property(key, u32, (by, sequence) => {
         const ping = encoded({ kind: 'ping', sequence, updates: [] }, by)
         const before = ping.slice()
@@ -45,8 +45,8 @@ describe('a plain ack', () => {
     )
   })
 
-  test('is not written for another kind of message, or a ping with trace context or updates', () => {
-    fc.assert(
+  test('is not written for another kind of message, or a ping with trace context or updates', async () => {
+    await fc.assert(
       fc.property(message, (what) => {
         const isPlain =
           what.kind === 'ping' && what.context === undefined && what.updates.length === 0
@@ -56,8 +56,8 @@ describe('a plain ack', () => {
     )
   })
 
-  test('is not written for a ping that has a flipped bit, or is truncated or extended', () => {
-    fc.assert(
+  test('is not written for a ping that has a flipped bit, or is truncated or extended', async () => {
+    await fc.assert(
       fc.property(u32, (sequence) => {
         const ping = encoded({ kind: 'ping', sequence, updates: [] }, KEY)
         for (let bit = 0; bit < HEADER_BYTES * 8; bit++) {
@@ -73,8 +73,8 @@ describe('a plain ack', () => {
     )
   })
 
-  test('is not written for a ping with another key, or one replayed from another address', () => {
-    fc.assert(
+  test('is not written for a ping with another key, or one replayed from another address', async () => {
+    await fc.assert(
       fc.property(key, u32, address, (other, sequence, thief) => {
         fc.pre(thief !== PEER)
         const ping = { kind: 'ping', sequence, updates: [] } as const
@@ -84,14 +84,14 @@ describe('a plain ack', () => {
     )
   })
 
-  test('is written for arbitrary bytes exactly when the codec reads them as a plain ping', () => {
+  test('is written for arbitrary bytes exactly when the codec reads them as a plain ping', async () => {
     const plain = u32.map((sequence) => encoded({ kind: 'ping', sequence, updates: [] }, KEY))
     const bytes = fc.oneof(
       plain,
       fc.uint8Array({ minLength: HEADER_BYTES, maxLength: HEADER_BYTES }),
       fc.uint8Array({ maxLength: 60 }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, (junk) => {
         const decoded = decodeMessage(junk, PEER, KEY)
         const isPing = decoded.ok && decoded.value.kind === 'ping' && junk.length === HEADER_BYTES

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { parseAddress } from '../../../agent/wire/address.ts'
 import {
   decodeState,
@@ -12,8 +12,8 @@ import { address, member } from '../../support/arbitrary-messages.ts'
 
 const listening = address.filter((one) => parseAddress(one)?.port !== 0)
 
-test('a state survives encoding and decoding, and names its sender', () => {
-  fc.assert(
+test('a state survives encoding and decoding, and names its sender', async () => {
+  await fc.assert(
     fc.property(fc.array(member, { maxLength: 40 }), listening, (members, self) => {
       const decoded = decodeState(encodeState(members, self))
       assert.deepEqual(decoded, { ok: true, value: { from: self, members } })
@@ -29,8 +29,8 @@ test('known updates are left out, except the first two and that of the sender', 
   assert.deepEqual(decoded.ok && decoded.value.members, members.toSpliced(2, 1))
 })
 
-test('decoding a corrupted state never throws', () => {
-  fc.assert(
+test('decoding a corrupted state never throws', async () => {
+  await fc.assert(
     fc.property(fc.array(member), fc.uint8Array(), fc.nat(), (members, junk, at) => {
       const bytes = encodeState(members, '127.0.0.1:9000')
       bytes.set(junk.subarray(0, bytes.length), 0)

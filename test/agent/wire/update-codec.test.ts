@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Reader } from '../../../agent/wire/reader.ts'
 import { readUpdate, updateSizeBytes, writeUpdate } from '../../../agent/wire/update-codec.ts'
 import { Writer } from '../../../agent/wire/writer.ts'
@@ -13,8 +13,8 @@ function read(...incarnation: readonly number[]): ReturnType<typeof readUpdate> 
   return readUpdate(new Reader(Uint8Array.of(HEAD, ...incarnation), 0), SELF)
 }
 
-test('any incarnation survives encoding and decoding, and small ones take one byte', () => {
-  fc.assert(
+test('any incarnation survives encoding and decoding, and small ones take one byte', async () => {
+  await fc.assert(
     fc.property(fc.oneof(fc.nat({ max: 300 }), fc.maxSafeNat()), (incarnation) => {
       const update = { member: SELF, status: 'alive', incarnation } as const
       const bytes = new Uint8Array(updateSizeBytes(update, SELF))

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   BISECTION_ALPHA,
   decideCommit,
@@ -86,10 +86,10 @@ describe('a commit', () => {
     assert.deepEqual([verdict, confidence], ['moved', 1])
   })
 
-  test('is decided by ratios, so swapping it with GOOD only flips the signs', () => {
+  test('is decided by ratios, so swapping it with GOOD only flips the signs', async () => {
     const differences = fc.array(fc.double({ min: -1, max: 1, noNaN: true }), { minLength: 2 })
     const distance = fc.double({ min: 0.05, max: 2, noNaN: true })
-    fc.assert(
+    await fc.assert(
       fc.property(differences, distance, (blocks, far) => {
         const straight = decideCommit(blocks, far, LOOKS)
         const mirrored = decideCommit(
@@ -103,9 +103,9 @@ describe('a commit', () => {
     )
   })
 
-  test('never gets a verdict with less confidence than the level of its look', () => {
+  test('never gets a verdict with less confidence than the level of its look', async () => {
     const differences = fc.array(fc.double({ min: -1, max: 1, noNaN: true }), { minLength: 2 })
-    fc.assert(
+    await fc.assert(
       fc.property(differences, (blocks) => {
         const { verdict, confidence } = decideCommit(blocks, 0.3, LOOKS)
         if (verdict !== 'undecided') assert.ok(confidence >= 1 - LOOKS.level / LOOKS.share - 1e-9)

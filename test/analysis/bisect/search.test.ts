@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type Position, standing } from '../../../analysis/bisect/search.ts'
 
 /** Runs a bisection over positions with known results. */
@@ -29,9 +29,9 @@ describe('the search', () => {
     assert.equal(standing(8, new Map([[4, 'unknown']])).next, 3)
   })
 
-  test('finds the step in any position within a logarithmic number of measurements', () => {
+  test('finds the step in any position within a logarithmic number of measurements', async () => {
     const line = fc.integer({ min: 1, max: 300 })
-    fc.assert(
+    await fc.assert(
       fc.property(line, fc.nat(), (last, anywhere) => {
         const step = 1 + (anywhere % last)
         const { good, bad, tried } = walk(last, (index) => (index >= step ? 'bad' : 'good'))
@@ -41,9 +41,9 @@ describe('the search', () => {
     )
   })
 
-  test('narrows the step down to its undecidable neighbours', () => {
+  test('narrows the step down to its undecidable neighbours', async () => {
     const positions = fc.uniqueArray(fc.integer({ min: 1, max: 39 }), { maxLength: 20 })
-    fc.assert(
+    await fc.assert(
       fc.property(positions, fc.integer({ min: 1, max: 40 }), (unknown, step) => {
         const { good, bad } = walk(40, (index) => {
           if (unknown.includes(index)) return 'unknown'
@@ -55,9 +55,9 @@ describe('the search', () => {
     )
   })
 
-  test('ends at a step from good to bad in any history, even one that alternates', () => {
+  test('ends at a step from good to bad in any history, even one that alternates', async () => {
     const line = fc.array(fc.constantFrom<Position>('good', 'bad'), { maxLength: 60 })
-    fc.assert(
+    await fc.assert(
       fc.property(line, (between) => {
         const truth: Position[] = ['good', ...between, 'bad']
         const { good, bad } = walk(truth.length - 1, (index) => truth[index] ?? 'unknown')

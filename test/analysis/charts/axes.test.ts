@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { durationTicks, log, logRange, timeAxis } from '../../../analysis/charts/axes.ts'
 
 describe('a logarithmic range', () => {
@@ -10,9 +10,9 @@ describe('a logarithmic range', () => {
     assert.deepEqual(ticks, [200e-6, 500e-6, 1e-3, 2e-3].map(log))
   })
 
-  test('contains all values and has enough ticks', () => {
+  test('contains all values and has enough ticks', async () => {
     const sample = fc.double({ min: 1e-8, max: 100, noNaN: true })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(sample, { minLength: 1 }), (samples) => {
         const { min, max, ticks } = logRange(samples)
         for (const each of samples) assert.ok(min <= log(each) && log(each) <= max)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { decideCheck, decisionOf } from '../../../analysis/check/decision.ts'
 import { inconclusive } from '../../../analysis/check/judge.ts'
 import { checkDocument } from '../../../analysis/check/report/check-document.ts'
@@ -66,7 +66,7 @@ test('a failure comes first, and its headline has no time from another clock', (
   assert.deepEqual([blocks[0].id, blocks[1].rows[0][0]], ['restart', '✗ restart'])
 })
 
-test('the mark, the exit code and JUnit agree, also after the result is stored', () => {
+test('the mark, the exit code and JUnit agree, also after the result is stored', async () => {
   const results = fc.array(fc.constantFrom(...RESULTS), { minLength: 1, maxLength: 5 })
   const property = fc.property(results, fc.boolean(), (results, hasExit) => {
     const fresh = checkOf(results, hasExit ? { exits: [EXIT] } : {})
@@ -80,7 +80,7 @@ test('the mark, the exit code and JUnit agree, also after the result is stored',
     assert.ok(decision.exitCode === 0 && results.includes('passed') && !hasExit)
     assert.doesNotMatch(xml, /<error/)
   })
-  fc.assert(property, { seed: 1 })
+  await fc.assert(property, { seed: 1 })
 })
 
 const AGAINST = { name: 'main', sha: 'abc' }

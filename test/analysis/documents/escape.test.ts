@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   elementText,
   html,
@@ -23,8 +23,8 @@ describe('html', () => {
     )
   })
 
-  test('lets nothing through that could begin an element, an entity or end an attribute', () => {
-    fc.assert(
+  test('lets nothing through that could begin an element, an entity or end an attribute', async () => {
+    await fc.assert(
       fc.property(anything, (text) => {
         const written = html`${text}`.text
         assert.doesNotMatch(written, /[<>"']/)
@@ -35,8 +35,8 @@ describe('html', () => {
 })
 
 describe('JSON in a script element', () => {
-  test('reads back the same and cannot end the element', () => {
-    fc.assert(
+  test('reads back the same and cannot end the element', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const { text } = scriptJson(value)
         assert.ok(!text.includes('<'))
@@ -58,10 +58,10 @@ describe('JSON in a script element', () => {
 })
 
 describe('printable text', () => {
-  test('spells out terminal control and text direction characters', () => {
+  test('spells out terminal control and text direction characters', async () => {
     assert.equal(printable('a\u001b[31mb\u202ec\u0000'), 'a\\u001b[31mb\\u202ec\\u0000')
     assert.equal(printable('two\r\nlines\tand'), 'two lines and')
-    fc.assert(
+    await fc.assert(
       fc.property(anything, (text) =>
         assert.doesNotMatch(printable(text), /[\p{Cc}\u202a-\u202e]/u),
       ),
@@ -93,8 +93,8 @@ describe('Markdown text', () => {
     assert.equal(markdownText('fixes #12'), 'fixes #<!-- -->12')
   })
 
-  test('never contains an unescaped special character', () => {
-    fc.assert(
+  test('never contains an unescaped special character', async () => {
+    await fc.assert(
       fc.property(anything, (text) => {
         const bare = markdownText(text).replace(/\\[\\`*_[\]|~$+=.)-]|[@#]<!-- -->/g, '')
         assert.doesNotMatch(bare, /[`*_[\]|<>\n@#~$]/)

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { describe, test } from 'node:test'
 import { gunzipSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { explained, verdict } from '../../support/explained.ts'
 import { ALIVE, diagnosed } from '../../support/planted-observations.ts'
 import { captured } from '../../support/thresholds.ts'
@@ -88,12 +88,12 @@ describe('members reached each other', () => {
     assert.equal(diagnosed([...own, ack]).status, 'healthy')
   })
 
-  test('agents that never met are never healthy, and each counts once', () => {
+  test('agents that never met are never healthy, and each counts once', async () => {
     const agent = fc.record({
       hasBanner: fc.boolean(),
       seed: fc.constantFrom('', 'own', '127.0.0.1', 'localhost'),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(agent, { minLength: 2, maxLength: 5 }), (agents) => {
         const files = agents.map(({ hasBanner, seed }, index) => {
           const host = `192.0.2.${index + 1}`
@@ -116,14 +116,14 @@ describe('members reached each other', () => {
     )
   })
 
-  test('the stored logs of a cluster and of a renamed copy are never healthy together', () => {
+  test('the stored logs of a cluster and of a renamed copy are never healthy together', async () => {
     const logs = [0, 1, 2, 3].map((index) => {
       const lines = stored(`flapping/serf-${index}.log`)
       const joins = lines.filter((line) => line.includes('EventMemberJoin'))
       return lines.slice(0, lines.indexOf(joins[7]) + 1)
     })
     const renamed = (line: string) => line.replaceAll('10.77.', '10.99.')
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.subarray(logs, { minLength: 1 }),
         fc.subarray(logs, { minLength: 1 }),
@@ -193,7 +193,7 @@ describe('a fault is resolved', () => {
     assert.deepEqual(timesOf([...formed, ...errors, until(5000)]), [30, null])
   })
 
-  test('never in a stored log that is cut inside its planted fault, nor is that log healthy', () => {
+  test('never in a stored log that is cut inside its planted fault, nor is that log healthy', async () => {
     // UDP stays blocked, and the killed member stays down, until these logs end.
     const faults = [
       ...[1, 2, 3, 4].map((node) => `udp-blocked/node-${node}.log.gz`),
@@ -209,7 +209,7 @@ describe('a fault is resolved', () => {
       .chain(({ lines, first, last }) =>
         fc.integer({ min: first, max: last }).map((end) => lines.slice(0, end + 1)),
       )
-    fc.assert(
+    await fc.assert(
       fc.property(cuts, (lines) => {
         const { status, incidents } = explained(lines)
         assert.notEqual(status, 'healthy')

@@ -1,7 +1,7 @@
 /** The same events give the same answer, however they are ordered, repeated, split or spelled. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { diagnosisDocument } from '../../../analysis/explain/report/diagnosis-document.ts'
 import { explainResult } from '../../../analysis/explain/report/explain-result.ts'
 import { incidentBlocks } from '../../../analysis/explain/report/incident-blocks.ts'
@@ -42,8 +42,8 @@ function answer(observations: readonly Observation[]): unknown {
   return [status, members, suspicions.length, found]
 }
 
-test('one fault is one problem, for any victim and cluster size', () => {
-  fc.assert(
+test('one fault is one problem, for any victim and cluster size', async () => {
+  await fc.assert(
     fc.property(clusters, ({ all, victim, cause }) => {
       assert.deepEqual(causesIn(diagnosed(all)), [`${victim} ${cause}`])
     }),
@@ -66,7 +66,7 @@ test('two simultaneous faults are two problems', () => {
   }
 })
 
-test('order, duplicates and file boundaries do not matter', () => {
+test('order, duplicates and file boundaries do not matter', async () => {
   const mixed = clusters.chain(({ all }) =>
     fc.tuple(
       fc.constant(all),
@@ -74,7 +74,7 @@ test('order, duplicates and file boundaries do not matter', () => {
       fc.subarray(all),
     ),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(mixed, ([all, shuffled, copies]) => {
       const split = [...copies, ...shuffled].map((one, index) => ({
         ...one,
@@ -86,8 +86,8 @@ test('order, duplicates and file boundaries do not matter', () => {
   )
 })
 
-test('the date, and names or addresses, do not matter', () => {
-  fc.assert(
+test('the date, and names or addresses, do not matter', async () => {
+  await fc.assert(
     fc.property(clusters, fc.nat(), ({ all, names, fault }, shiftS) => {
       const respelled = fault.map((one, index) =>
         index % 2 ? one : { ...one, subject: addressOf(one.subject) },
@@ -103,11 +103,11 @@ test('the date, and names or addresses, do not matter', () => {
   )
 })
 
-test('missing lines give neither an all-clear nor certainty about another member', () => {
+test('missing lines give neither an all-clear nor certainty about another member', async () => {
   const partial = clusters.chain((cluster) =>
     fc.tuple(fc.constant(cluster), fc.subarray(cluster.fault, { minLength: 1 })),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(partial, ([{ names, victim }, kept]) => {
       fc.pre(kept.some((one) => one.kind !== 'membership' || one.state !== 'alive'))
       const diagnosis = diagnosed([...formed(names), ...kept])

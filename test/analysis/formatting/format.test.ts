@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   formatBytes,
   formatCount,
@@ -43,8 +43,8 @@ describe('a duration', () => {
     assert.equal(formatDurationShort(7200), '2h')
   })
 
-  test('below a minute has three significant digits in whatever unit', () => {
-    fc.assert(
+  test('below a minute has three significant digits in whatever unit', async () => {
+    await fc.assert(
       fc.property(fc.double({ min: 1e-9, max: 59, noNaN: true }), (seconds) => {
         const [digits = '', unit = ''] = formatDuration(seconds).split(' ')
         const scale = { ns: 1e-9, µs: 1e-6, ms: 1e-3, s: 1 }[unit]

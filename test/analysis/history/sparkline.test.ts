@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { sparkline } from '../../../analysis/history/sparkline.ts'
 
 describe('a sparkline', () => {
@@ -26,9 +26,9 @@ describe('a sparkline', () => {
     assert.equal(sparkline([1, 1, 8, 8], [2], 80).marks, '  ▲')
   })
 
-  test('fits, however many values there are, with its marks in place', () => {
+  test('fits, however many values there are, with its marks in place', async () => {
     const values = fc.array(fc.double({ min: 0, max: 1 }), { minLength: 1, maxLength: 300 })
-    fc.assert(
+    await fc.assert(
       fc.property(values, fc.integer({ min: 1, max: 100 }), (all, columns) => {
         const last = all.length - 1
         const { line, marks } = sparkline(all, [last], columns)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { decide, exitCodeUnder, symbolOf } from '../../../analysis/judgement/decide.ts'
 import { evidenceFor, usableRun } from '../../../analysis/records/evidence.ts'
 import { effectOf, FINDING_KINDS } from '../../../analysis/records/findings/finding.ts'
@@ -58,7 +58,7 @@ test('several gates give the highest of their codes', () => {
   )
 })
 
-test('a ✓ needs all evidence and no finding with an effect, and passes every gate', () => {
+test('a ✓ needs all evidence and no finding with an effect, and passes every gate', async () => {
   const evidence = fc.constantFrom(present, present, missing, usableRun(0))
   const findings = fc.subarray([...FINDING_KINDS], { maxLength: 2 })
   const property = fc.property(fc.array(evidence, { maxLength: 3 }), findings, (seen, found) => {
@@ -70,7 +70,7 @@ test('a ✓ needs all evidence and no finding with an effect, and passes every g
     )
     assert.deepEqual(codes, { good: [0, 0, 0], attention: [0, 0, 3], bad: [0, 99, 99] }[mark])
   })
-  fc.assert(property, { seed: 1, numRuns: 500 })
+  await fc.assert(property, { seed: 1, numRuns: 500 })
 })
 
 test('each mark has its symbol', () => {

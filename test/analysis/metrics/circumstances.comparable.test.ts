@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   contradictions,
   differences,
@@ -40,9 +40,9 @@ describe('comparable runs', () => {
     assert.deepEqual(ids(groups).sort(), [['old', 'older'], ['with'], ['without']])
   })
 
-  test('are each in one group, and none contradicts another of its group', () => {
+  test('are each in one group, and none contradicts another of its group', async () => {
     const told = fc.dictionary(fc.constantFrom('a', 'b', 'c'), fc.constantFrom('1', '2'))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(told), (all) => {
         const runs = all.map((one, index) => run(String(index), one))
         const groups = groupComparable(runs)

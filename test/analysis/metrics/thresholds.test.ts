@@ -92,11 +92,11 @@ describe('a threshold', () => {
     assert.ok(parsed.known.includes('rtt.p99'))
   })
 
-  test('with invalid text is reported as a problem', () => {
+  test('with invalid text is reported as a problem', async () => {
     for (const text of ['', 'rtt.p99', '<1ms', 'rtt.p99<', 'rtt.p99 1ms', 'rtt.p99=1ms', 'a<b<c']) {
       assert.ok(problemOf(text).length > 0)
     }
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string(), (text) => {
         parseThreshold(text)
       }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   type ArmRun,
   armCosts,
@@ -56,8 +56,8 @@ describe('the ratio of an arm to its baseline', () => {
     assert.equal(ratioOf(runs(1), runs(0), 'rttP50S').ratio, null)
   })
 
-  test('lies in its interval, inverts when the arms are swapped, and does not depend on units', () => {
-    fc.assert(
+  test('lies in its interval, inverts when the arms are swapped, and does not depend on units', async () => {
+    await fc.assert(
       fc.property(pairs, latency, (drawn, unit) => {
         const arm = runs(...drawn.map(([one]) => one))
         const baseline = runs(...drawn.map(([, other]) => other))

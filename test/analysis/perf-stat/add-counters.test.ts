@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { addCounters } from '../../../analysis/perf-stat/add-counters.ts'
 import type { PerfCounter } from '../../../analysis/records/perf-stat-report.ts'
 
@@ -21,8 +21,8 @@ const counter: fc.Arbitrary<PerfCounter> = fc
     countedShare: value === null ? 0 : share,
   }))
 
-test('counters add up in any order, and an event that was never counted has no value', () => {
-  fc.assert(
+test('counters add up in any order, and an event that was never counted has no value', async () => {
+  await fc.assert(
     fc.property(fc.array(counter), (counters) => {
       for (const order of [counters, counters.toReversed()]) {
         for (const sum of addCounters(order)) {

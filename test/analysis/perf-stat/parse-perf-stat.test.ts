@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { parsePerfStat } from '../../../analysis/perf-stat/parse-perf-stat.ts'
 import { perfStatReport } from '../../../analysis/records/perf-stat-report.ts'
 import { PERF_STAT_CSV } from '../../support/sample-perf-stat.ts'
@@ -95,7 +95,7 @@ describe('perf stat output', () => {
     assert.ok(unrecognized.first.every((line) => line.length <= 160))
   })
 
-  test('never causes an exception, and every line is accounted for', () => {
+  test('never causes an exception, and every line is accounted for', async () => {
     const line = fc.oneof(
       fc.string(),
       fc.string({ unit: 'binary' }),
@@ -104,7 +104,7 @@ describe('perf stat output', () => {
         .tuple(fc.constantFrom(...PERF_STAT_CSV.split('\n')), fc.nat(60), fc.string())
         .map(([text, at, other]) => text.slice(0, at) + other + text.slice(at + 1)),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line), (lines) => {
         const parsed = parsePerfStat(lines.join('\n'))
         perfStatReport.parse({ wallS: 1, cycles: null, ...parsed })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { csvField, exportedField, readTable } from '../../../analysis/records/csv.ts'
 
 const HEADER = 'a,b'
@@ -16,10 +16,10 @@ function read(text: string) {
 }
 
 describe('a table', () => {
-  test('gives back the fields it was made of', () => {
+  test('gives back the fields it was made of', async () => {
     const unit = fc.constantFrom('a', 'é', ',', ';', '"', "'", '=', ' ', '\n', '\r')
     const row = fc.array(fc.string({ unit }), { minLength: 2, maxLength: 2 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(row), (rows) => {
         const lines = [HEADER, ...rows.map((fields) => fields.map(csvField).join(','))]
         assert.deepEqual(read(lines.join('\n')), { rows, problems: [], problemCount: 0 })

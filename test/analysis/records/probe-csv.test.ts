@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   formatProbeTable,
   PROBE_CSV_HEADER,
@@ -20,8 +20,8 @@ const row = fc.record({
 })
 
 describe('probes as CSV', () => {
-  test('come back as they were, to the nanosecond', () => {
-    fc.assert(
+  test('come back as they were, to the nanosecond', async () => {
+    await fc.assert(
       fc.property(fc.array(row), (rows) => {
         const builder = new ProbeTableBuilder()
         for (const { cycles, ...one } of rows) {
@@ -76,8 +76,8 @@ describe('probes as CSV', () => {
     ])
   })
 
-  test('report arbitrary input as problems and never throw', () => {
-    fc.assert(
+  test('report arbitrary input as problems and never throw', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         assert.ok(parseProbeTable(text).problemCount > 0)
       }),

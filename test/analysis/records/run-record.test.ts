@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { parseRunRecord, SCHEMA_VERSION } from '../../../analysis/records/run-record.ts'
 import { sampleRun } from '../../support/sample-run.ts'
 
@@ -31,8 +31,8 @@ describe('a run record', () => {
     assert.ok(!parsed.ok && parsed.problem.startsWith('config.nodes: '))
   })
 
-  test('reports arbitrary input as a problem and never throws', () => {
+  test('reports arbitrary input as a problem and never throws', async () => {
     const text = fc.oneof(fc.string({ unit: 'binary' }), fc.json())
-    fc.assert(fc.property(text, (each) => assert.equal(parseRunRecord(each).ok, false)))
+    await fc.assert(fc.property(text, (each) => assert.equal(parseRunRecord(each).ok, false)))
   })
 })

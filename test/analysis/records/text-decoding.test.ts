@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   decodeText,
   StreamingTextDecoder,
@@ -14,11 +14,11 @@ const ENCODERS: Readonly<Record<string, (text: string) => Buffer>> = {
 }
 
 for (const [name, encode] of Object.entries(ENCODERS)) {
-  test(`decodes ${name} with any line ends and chunk size from a reused buffer`, () => {
+  test(`decodes ${name} with any line ends and chunk size from a reused buffer`, async () => {
     const unit = fc.constantFrom('a', 'é', '節', '😀', '\u0d0a', '\r', '\n')
     const bodies = fc.string({ unit, maxLength: 120, size: 'max' })
     const boms = fc.constantFrom(name === 'UTF-8' ? '' : '\ufeff', '\ufeff')
-    fc.assert(
+    await fc.assert(
       fc.property(bodies, boms, fc.integer({ min: 1, max: 90 }), (body, bom, size) => {
         const text = `2024-01-01 00:00:00 ${body}`
         const bytes = encode(bom + text)

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { linesOf, TextLines } from '../../../analysis/records/text-lines.ts'
 
-test('text is split at line breaks for any chunk size', () => {
+test('text is split at line breaks for any chunk size', async () => {
   const piece = fc.string({ unit: fc.constantFrom('a', 'b', '\n'), maxLength: 40 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece), (pieces) => {
       const expected = pieces.join('').split('\n')
       if (expected.at(-1) === '') expected.pop()

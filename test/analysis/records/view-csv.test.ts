@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   formatViewChanges,
   parseViewChanges,
@@ -18,8 +18,8 @@ const change = fc.record({
 })
 
 describe('views as CSV', () => {
-  test('come back as they were', () => {
-    fc.assert(
+  test('come back as they were', async () => {
+    await fc.assert(
       fc.property(fc.array(change), (changes) => {
         const text = `${VIEW_CSV_HEADER}\n${formatViewChanges(changes)}`
         const parsed = parseViewChanges(text)
@@ -51,8 +51,8 @@ describe('views as CSV', () => {
     ])
   })
 
-  test('report arbitrary input as problems and never throw', () => {
-    fc.assert(
+  test('report arbitrary input as problems and never throw', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         assert.ok(parseViewChanges(text).problemCount > 0)
       }),

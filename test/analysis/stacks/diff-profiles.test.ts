@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { diffProfiles, type ProfileDiff } from '../../../analysis/stacks/diff-profiles.ts'
 import type { Profile } from '../../../analysis/stacks/profile.ts'
 import { arbitraryProfile, profileFrom } from '../../support/arbitrary-profile.ts'
@@ -34,8 +34,8 @@ describe('a difference of profiles', () => {
     ])
   })
 
-  test('of a profile with itself is zero everywhere', () => {
-    fc.assert(
+  test('of a profile with itself is zero everywhere', async () => {
+    await fc.assert(
       fc.property(arbitraryProfile(), (profile) => {
         const { functions, threads } = diff(profile, profile)
         for (const { self, total } of functions) {
@@ -48,8 +48,8 @@ describe('a difference of profiles', () => {
     )
   })
 
-  test('is reversed when the sides are swapped', () => {
-    fc.assert(
+  test('is reversed when the sides are swapped', async () => {
+    await fc.assert(
       fc.property(arbitraryProfile('wall'), arbitraryProfile('wall'), (a, b) => {
         const byName = (one: ProfileDiff, way: number) =>
           one.functions

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   located,
   nativeName,
@@ -109,8 +109,8 @@ describe('a C++, Rust or Go name', () => {
   }
 })
 
-test('arbitrary names are handled without an exception', () => {
-  fc.assert(
+test('arbitrary names are handled without an exception', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary-ascii' }), (text) => {
       assert.equal(typeof nativeName(text), 'string')
       assert.ok(located(text).name !== '')

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { mainThread, summarizeProfile } from '../../../analysis/stacks/hottest.ts'
 import { arbitraryProfile, profileFrom } from '../../support/arbitrary-profile.ts'
 
@@ -29,8 +29,8 @@ describe('the hottest functions', () => {
     assert.equal(summary.waiting.toFixed(3), '0.090')
   })
 
-  test('divide all time among functions and among layers', () => {
-    fc.assert(
+  test('divide all time among functions and among layers', async () => {
+    await fc.assert(
       fc.property(arbitraryProfile(), (profile) => {
         const { functions, layers, busySamples, samples } = summarizeProfile(profile)
         const rootless = profile.threads.reduce((sum, { tree }) => sum + (tree.samples[0] ?? 0), 0)

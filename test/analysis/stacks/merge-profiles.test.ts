@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { foldedStacks } from '../../../analysis/profiles/readers/folded.ts'
 import { mergeProfiles } from '../../../analysis/stacks/merge-profiles.ts'
 import type { Profile } from '../../../analysis/stacks/profile.ts'
@@ -10,16 +10,16 @@ const lines = (profiles: readonly Profile[]) =>
   profiles.map((one) => foldedStacks(one).split('\n').sort())
 
 describe('merged profiles', () => {
-  test('do not depend on the order of the inputs', () => {
-    fc.assert(
+  test('do not depend on the order of the inputs', async () => {
+    await fc.assert(
       fc.property(arbitraryProfile(), arbitraryProfile(), (a, b) => {
         assert.deepEqual(lines(mergeProfiles('x', [a, b])), lines(mergeProfiles('x', [b, a])))
       }),
     )
   })
 
-  test('are unchanged by an empty profile, and doubled by merging with themselves', () => {
-    fc.assert(
+  test('are unchanged by an empty profile, and doubled by merging with themselves', async () => {
+    await fc.assert(
       fc.property(arbitraryProfile('on-cpu'), (profile) => {
         assert.deepEqual(lines(mergeProfiles('x', [profile])), lines([profile]))
         const [twice] = mergeProfiles('x', [profile, profile])

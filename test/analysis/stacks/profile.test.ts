@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { countSamples, totalsOf, waitingNodes } from '../../../analysis/stacks/profile.ts'
 import { arbitraryProfile, profileFrom } from '../../support/arbitrary-profile.ts'
 
 describe('a profile', () => {
-  test('has a total weight equal to the sum of its self weights', () => {
-    fc.assert(
+  test('has a total weight equal to the sum of its self weights', async () => {
+    await fc.assert(
       fc.property(arbitraryProfile(), ({ threads }) => {
         for (const { tree } of threads) {
           const samples = tree.samples.reduce((sum, count) => sum + count, 0)
@@ -18,8 +18,8 @@ describe('a profile', () => {
     )
   })
 
-  test('stores each stack once, with callers before callees', () => {
-    fc.assert(
+  test('stores each stack once, with callers before callees', async () => {
+    await fc.assert(
       fc.property(arbitraryProfile(), ({ threads }) => {
         for (const { tree } of threads) {
           assert.ok(tree.parents.every((parent, node) => parent < node))

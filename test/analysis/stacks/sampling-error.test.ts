@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { seededRandom } from '../../../agent/runtime/random.ts'
 import { diffProfiles } from '../../../analysis/stacks/diff-profiles.ts'
 import { ProfileBuilder } from '../../../analysis/stacks/profile-builder.ts'
@@ -22,8 +22,8 @@ describe('a difference between counts of samples', () => {
     assert.ok(Math.abs(chanceOf({ before: 50, after: 130 }, rate) - 0.11385) < 1e-4)
   })
 
-  test('is not significant if the shares are equal', () => {
-    fc.assert(
+  test('is not significant if the shares are equal', async () => {
+    await fc.assert(
       fc.property(fc.nat(1000), (count) => {
         const [real] = beyondChance([{ before: count, after: 2 * count }], SHARE)
         assert.equal(real, false)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { changePoints, mostDivergentSplit } from '../../../analysis/statistics/change-points.ts'
 import { normalFrom } from '../../support/simulated-runs.ts'
 
@@ -29,12 +29,12 @@ function series(seed: number, length: number, levels: (index: number) => number)
 }
 
 describe('the split that divides a series best', () => {
-  test('is the one that the definition gives', () => {
+  test('is the one that the definition gives', async () => {
     const values = fc.array(fc.double({ min: 0, max: 10, noNaN: true }), {
       minLength: 2,
       maxLength: 14,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(values, (each) => {
         const split = mostDivergentSplit(each, 0, each.length) ?? 0
         const naive = naiveSplit(each)
@@ -89,8 +89,8 @@ describe('change points', () => {
     assert.deepEqual(found, [60, 72, 150])
   })
 
-  test('are all significant at the requested level', () => {
-    fc.assert(
+  test('are all significant at the requested level', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 1e6 }), (seed) => {
         const found = changePoints(series(seed, 80, (index) => (index % 40 < 20 ? 0 : 1)))
         for (const { p, index } of found) assert.ok(p < 0.001 && index > 0 && index < 80)

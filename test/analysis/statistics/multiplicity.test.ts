@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { benjaminiHochberg, holm } from '../../../analysis/statistics/multiplicity.ts'
 
 /** The fifteen p values of Benjamini and Hochberg's example (1995, §4). */
@@ -28,9 +28,9 @@ describe('p values of several tests', () => {
     close(benjaminiHochberg([0.03, 0.005, 0.02, 0.9]), [0.04, 0.02, 0.04, 0.9])
   })
 
-  test('never shrink, never pass 1, and keep their order', () => {
+  test('never shrink, never pass 1, and keep their order', async () => {
     for (const adjust of [holm, benjaminiHochberg]) {
-      fc.assert(
+      await fc.assert(
         fc.property(ps, (raw) => {
           const adjusted = adjust(raw)
           raw.forEach((p, index) => {

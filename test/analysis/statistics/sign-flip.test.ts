@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { leastSignFlipP, signFlipTest } from '../../../analysis/statistics/sign-flip.ts'
 
 /** Darwin's cross- and self-fertilized maize, height differences in eighths of an inch (Fisher 1935, §21). */
@@ -25,16 +25,16 @@ describe('the sign-flip test', () => {
     assert.deepEqual(signFlipTest(MAIZE, 1), { p: (2 * 863) / 32_768, sampled: false })
   })
 
-  test('agrees with brute-force enumeration', () => {
-    fc.assert(
+  test('agrees with brute-force enumeration', async () => {
+    await fc.assert(
       fc.property(differences, (values) => {
         assert.ok(Math.abs((signFlipTest(values, 1)?.p ?? 0) - naive(values)) < 1e-12)
       }),
     )
   })
 
-  test('does not care which side is called the base', () => {
-    fc.assert(
+  test('does not care which side is called the base', async () => {
+    await fc.assert(
       fc.property(differences, (values) => {
         const mirrored = values.map((value) => -value)
         assert.deepEqual(signFlipTest(values, 1), signFlipTest(mirrored, 1))

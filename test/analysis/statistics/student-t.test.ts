@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   estimateMean,
   estimateMeanDuration,
@@ -43,9 +43,9 @@ describe('the estimate of a mean', () => {
 })
 
 describe('the estimate of a mean duration', () => {
-  test('has an interval that stays above zero and contains the mean', () => {
+  test('has an interval that stays above zero and contains the mean', async () => {
     const durations = fc.array(fc.double({ min: 1e-6, max: 100, noNaN: true }), { minLength: 3 })
-    fc.assert(
+    await fc.assert(
       fc.property(durations, (values) => {
         const { mean = 0, interval = [mean, mean] } = estimateMeanDuration(values) ?? {}
         assert.ok(0 <= interval[0] && interval[0] <= mean && mean <= interval[1])

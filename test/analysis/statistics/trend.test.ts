@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { trendOf } from '../../../analysis/statistics/trend.ts'
 
 /** A permutation of 1 … count with the given S, by as many neighbour swaps as it takes. */
@@ -42,8 +42,8 @@ describe('the trend test', () => {
     assert.ok(Math.abs(exact - approximate) < 0.003, `${exact}, ${approximate}`)
   })
 
-  test('is symmetric for rising and falling values', () => {
-    fc.assert(
+  test('is symmetric for rising and falling values', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer(), { minLength: 3, maxLength: 20 }), (series) => {
         const [up, down] = [trendOf(series), trendOf(series.map((value) => -value))]
         assert.equal(up?.p, down?.p)

@@ -232,9 +232,7 @@ const configurationFaults = {
 } satisfies Record<string, Fault>
 
 export type FaultName =
-  | keyof typeof faults
-  | keyof typeof productionFaults
-  | keyof typeof configurationFaults
+  keyof typeof faults | keyof typeof productionFaults | keyof typeof configurationFaults
 export const FAULTS: Readonly<Record<FaultName, Fault>> = {
   ...faults,
   ...productionFaults,

@@ -57,7 +57,7 @@ async function startCluster(checkout: string): Promise<Agent[]> {
 }
 
 function startAgent(checkout: string, args: readonly string[]): Promise<Agent> {
-  const flags = agentNodeFlags(1, 1000, process.versions.node)
+  const flags = agentNodeFlags(1, 1000)
   const entry = join(checkout, 'dist/agent/main.js')
   const child = spawn(process.execPath, [...flags, entry, '--bind', '127.0.0.1:0', ...args], {
     stdio: ['pipe', 'pipe', 'inherit'],

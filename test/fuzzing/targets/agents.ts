@@ -1,6 +1,6 @@
 /** Fuzz targets for the messages that agents send to each other and to the harness. */
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Message } from '../../../agent/protocol/message.ts'
 import { clusterKeys } from '../../../agent/wire/cluster-keys.ts'
 import {
@@ -34,7 +34,7 @@ const MEMBERLIST = Object.keys(DATAGRAMS).map((name) => {
 const SOME = { seed: 1, numRuns: 30 }
 
 export const datagram = target({
-  samples: fc.sample(message, SOME).map(encoded),
+  samples: (await fc.sample(message, SOME)).map(encoded),
   read: (input) => decodeMessage(sealed(input), SELF, KEY),
   holds: (decoded, input) => {
     describeDatagram(input)
@@ -46,7 +46,7 @@ export const datagram = target({
 
 /** The state sync payload, which is decoded after both sides have authenticated. */
 export const state = target({
-  samples: fc.sample(fc.array(member), SOME).map((members) => encodeState(members, SELF)),
+  samples: (await fc.sample(fc.array(member), SOME)).map((members) => encodeState(members, SELF)),
   read: (input) => decodeState(input),
   holds: (decoded, input) => {
     if (decoded.ok) {

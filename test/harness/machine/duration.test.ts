@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { parseDuration, writeDuration } from '../../../harness/machine/duration.ts'
 
 describe('a duration', () => {
@@ -56,12 +56,12 @@ describe('a duration', () => {
     )
   })
 
-  test('that is written and read again is the same, to the nanosecond up to eleven days', () => {
+  test('that is written and read again is the same, to the nanosecond up to eleven days', async () => {
     const nanoseconds = fc.oneof(
       fc.integer({ min: 0, max: 2_000_000_000 }),
       fc.maxSafeNat().map((ns) => ns % (11 * 86_400 * 1e9)),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(nanoseconds, (ns) => {
         const parsed = parseDuration(writeDuration(ns / 1e6))
         assert.ok(parsed.ok, writeDuration(ns / 1e6))
@@ -70,13 +70,13 @@ describe('a duration', () => {
     )
   })
 
-  test('is the sum of its parts, in any order', () => {
+  test('is the sum of its parts, in any order', async () => {
     const part = fc.record({
       amount: fc.integer({ min: 0, max: 5000 }),
       unit: fc.constantFrom('ns', 'us', 'ms', 's', 'm'),
     })
     const nanoseconds = { ns: 1, us: 1e3, ms: 1e6, s: 1e9, m: 60e9 }
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part, { minLength: 1, maxLength: 6 }), (parts) => {
         const parsed = parseDuration(parts.map(({ amount, unit }) => `${amount}${unit}`).join(''))
         const total = parts.reduce((sum, { amount, unit }) => sum + amount * nanoseconds[unit], 0)
@@ -85,7 +85,7 @@ describe('a duration', () => {
     )
   })
 
-  test('is read from any text without an exception', () => {
-    fc.assert(fc.property(fc.string(), (text) => typeof parseDuration(text).ok === 'boolean'))
+  test('is read from any text without an exception', async () => {
+    await fc.assert(fc.property(fc.string(), (text) => typeof parseDuration(text).ok === 'boolean'))
   })
 })

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { setMaxListeners } from 'node:events'
 import { test } from 'node:test'
 import { onAbort, waitFor } from '../../../harness/machine/wait.ts'
 
@@ -29,8 +28,6 @@ test('many waits on one signal are not reported as a leak', async (t) => {
   const warnings = t.mock.method(process, 'emitWarning', () => {})
   for (const wait of [(signal) => waitFor(1, signal), (signal) => onAbort(signal, () => {})]) {
     const { signal } = new AbortController()
-    // The default of Node 20.
-    setMaxListeners(10, signal)
     await Promise.all(Array.from({ length: 16 }, () => wait(signal)))
   }
   assert.equal(warnings.mock.callCount(), 0)

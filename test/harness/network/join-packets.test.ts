@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { seededRandom } from '../../../agent/runtime/random.ts'
 import { JoinedPackets } from '../../../harness/network/join-packets.ts'
 
@@ -63,8 +63,8 @@ function conversation(seed: number, length: number, boundNs: number) {
 }
 
 describe('merging the streams of several switches', () => {
-  test('emits each packet once with its arrival time, and no reply before its request', () => {
-    fc.assert(
+  test('emits each packet once with its arrival time, and no reply before its request', async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.integer({ min: 1, max: 60 }), boundsNs, (seed, length, boundNs) => {
         const { words, lost } = conversation(seed, length, boundNs)
         const emitted: Packet[] = []

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { PacketReader, type SeenPacket } from '../../../harness/network/packet-reader.ts'
 import {
   interfaceBlock,
@@ -35,8 +35,8 @@ describe('the packets of a virtual network', () => {
   const after = packetBlock('lost', 'lost')
   const stream = Buffer.concat([before, unkept, after])
 
-  test('are read with their times, however the stream is chunked', () => {
-    fc.assert(
+  test('are read with their times, however the stream is chunked', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(stream.length)), (cuts) => {
         const reader = new PacketReader()
         const seen: (Omit<SeenPacket, 'bytes'> & { text: string })[] = []

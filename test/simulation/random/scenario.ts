@@ -1,5 +1,5 @@
 /** Generates random sequences of faults and membership changes with fast-check, which also shrinks a failing sequence. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { PRESETS, type PresetName } from '../../../agent/protocol/presets.ts'
 import type { Conditions } from '../../../harness/network/conditions/conditions.ts'
 import { LIES } from '../../support/liars.ts'

@@ -1,5 +1,6 @@
 /** Runs random scenarios, and shrinks the first failing one for a limited time. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
+import { runDetails } from '../../support/run-details.ts'
 import { type Happened, perform } from './perform.ts'
 import { randomScenario } from './scenario.ts'
 
@@ -20,17 +21,20 @@ export async function search({ seeds, durationMs, members, seed }: Search): Prom
   readonly seen: Readonly<Record<keyof Omit<Happened, 'agreedMs'>, number>>
 }> {
   const seen = { acts: 0, lies: 0, suspicions: 0, deaths: 0, refutations: 0, cycles: 0 }
-  const property = fc.asyncProperty(randomScenario(members, durationMs), async (scenario) => {
+  const property = fc.property(randomScenario(members, durationMs), async (scenario) => {
     const happened = await perform(scenario)
     for (const what of Object.keys(seen) as (keyof typeof seen)[]) seen[what] += happened[what]
   })
-  const found = await fc.check(property, { numRuns: seeds, seed, endOnFailure: true })
+  const found = await runDetails(property, Number.POSITIVE_INFINITY, {
+    numRuns: seeds,
+    seed,
+    endOnFailure: true,
+  })
   if (!found.failed) return { problem: undefined, seen }
   const seenUntilThen = { ...seen }
-  const smaller = await fc.check(property, {
+  const smaller = await runDetails(property, SHRINKING_MS, {
     seed,
     path: found.counterexamplePath ?? '',
-    interruptAfterTimeLimit: SHRINKING_MS,
   })
   const { counterexample, errorInstance: error } = smaller.failed ? smaller : found
   const why = error instanceof Error ? error.message : String(error)

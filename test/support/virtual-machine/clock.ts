@@ -76,7 +76,7 @@ export class VirtualClock implements Disposable {
     }
     work.then(end, end)
     const limitMs = this.nowMs + LIMIT_MS
-    for (let idleTurns = 0; !hasEnded; ) {
+    for (let idleTurns = 0; !hasEnded;) {
       await new Promise((resolve) =>
         idleTurns < EAGER_TURNS ? setImmediate(resolve) : realSetTimeout(resolve, 1),
       )

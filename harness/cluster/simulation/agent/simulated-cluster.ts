@@ -285,7 +285,7 @@ export class SimulatedCluster implements Cluster {
       this.#feed(member, WAKE)
       // While nothing can interfere, the member runs ahead on its own, which keeps its state in the CPU's cache.
       const untilMs = Math.min(freeUntilMs, nowMs + AHEAD_MS_MAX)
-      for (let atMs = member.deadlineMs; atMs < untilMs && this.#isCalm(); ) {
+      for (let atMs = member.deadlineMs; atMs < untilMs && this.#isCalm();) {
         this.#furthestMs = Math.max(this.#furthestMs, atMs)
         this.#feed(member, WAKE, atMs)
         atMs = member.deadlineMs

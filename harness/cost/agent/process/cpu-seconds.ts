@@ -1,5 +1,5 @@
-/** The CPU time of this thread so far. On Node 20 it is that of the process, which includes a profiler's thread. */
+/** The CPU time of this thread so far. */
 export function cpuSeconds(): number {
-  const { user, system } = process.threadCpuUsage?.() ?? process.cpuUsage()
+  const { user, system } = process.threadCpuUsage()
   return (user + system) / 1e6
 }

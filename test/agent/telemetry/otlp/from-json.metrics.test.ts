@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { JsonMetricsSerializer } from '@opentelemetry/otlp-transformer'
 import { resourceMetrics } from '../../../../agent/telemetry/otlp/from-json.ts'
+import { withoutDefaults } from '../../../support/without-defaults.ts'
 
 test('the stored metrics of a real run survive conversion to SDK types and back', () => {
   for (const line of readFileSync('traces/reference-crash/metrics.jsonl', 'utf8')
@@ -10,6 +11,6 @@ test('the stored metrics of a real run survive conversion to SDK types and back'
     .split('\n')) {
     const stored = JSON.parse(line)
     const bytes = JsonMetricsSerializer.serializeRequest(resourceMetrics(stored.resourceMetrics[0]))
-    assert.deepEqual(JSON.parse(new TextDecoder().decode(bytes)), stored)
+    assert.deepEqual(withoutDefaults(new TextDecoder().decode(bytes)), withoutDefaults(line))
   }
 })

@@ -1,7 +1,7 @@
 /** Tests the conversion of wall-clock timestamps to monotonic time: accuracy, precision, and steps of the clock. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { CLOCK_REALTIME } from '../../../../agent/transport/linux/constants.ts'
 import { KernelTime } from '../../../../agent/transport/linux/kernel-time.ts'
 import { type Libc, loadLibc } from '../../../../agent/transport/linux/libc.ts'
@@ -65,12 +65,12 @@ describe('a kernel timestamp', () => {
     assert.ok(stampedMs <= afterMs + CLOCK_ERROR_MS, `${stampedMs} is after ${afterMs}`)
   })
 
-  test('keeps its nanoseconds, on either side of the second', () => {
+  test('keeps its nanoseconds, on either side of the second', async () => {
     const clocks = new Clocks()
     clocks.kernelTime.refresh()
     const baseMs = clocks.monotonicMs(clocks.wallS, clocks.wallNs)
     assert.ok(Math.abs(baseMs - 1_000_000.0005) < 1e-6)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: -100, max: 100 }), fc.nat(999_999_999), (seconds, ns) => {
         const sinceMs = clocks.monotonicMs(clocks.wallS + seconds, ns) - baseMs
         const expectedMs = seconds * 1000 + (ns - clocks.wallNs) / 1e6

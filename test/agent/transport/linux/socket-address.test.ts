@@ -1,7 +1,7 @@
 /** Tests the conversions between kernel socket addresses and their text form. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { loadLibc } from '../../../../agent/transport/linux/libc.ts'
 import { Memory } from '../../../../agent/transport/linux/memory.ts'
 import {
@@ -32,9 +32,9 @@ function bytesAt(address: SocketAddress | undefined): Uint8Array {
 }
 
 describe('a socket address', { skip: FAST_PATH_MISSING }, () => {
-  test('converts back to the address that it was built from', () => {
+  test('converts back to the address that it was built from', async () => {
     const known = addresses()
-    fc.assert(
+    await fc.assert(
       fc.property(address, fc.nat(8), (text, eights) => {
         const built = known.of(text)
         assert.ok(built !== undefined)
@@ -48,8 +48,8 @@ describe('a socket address', { skip: FAST_PATH_MISSING }, () => {
     )
   })
 
-  test('has the kernel’s layout', () => {
-    fc.assert(
+  test('has the kernel’s layout', async () => {
+    await fc.assert(
       fc.property(address, (text) => {
         const wire = addressBytes(text) ?? new Uint8Array()
         const { block: memory, sizeBytes } = addresses().of(text) ?? assert.fail(text)

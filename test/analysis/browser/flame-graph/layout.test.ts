@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   boxAt,
   layoutTree,
@@ -44,8 +44,8 @@ describe('boxes', () => {
     )
   })
 
-  test('stay within their callers and do not overlap', () => {
-    fc.assert(
+  test('stay within their callers and do not overlap', async () => {
+    await fc.assert(
       fc.property(arbitraryProfile(), ({ threads }) => {
         for (const { tree } of threads) {
           const { nodes, lefts, totals, boxes, ends, depths } = layoutTree(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { layoutTree } from '../../../../analysis/browser/flame-graph/layout.ts'
 import {
   shownBoxes,
@@ -9,8 +9,8 @@ import {
 } from '../../../../analysis/browser/flame-graph/shown-boxes.ts'
 import { arbitraryProfile } from '../../../support/arbitrary-profile.ts'
 
-test('every visible box is shown, and the zoomed box fills the width', () => {
-  fc.assert(
+test('every visible box is shown, and the zoomed box fills the width', async () => {
+  await fc.assert(
     fc.property(arbitraryProfile(), fc.nat(), fc.integer({ min: 1, max: 900 }), (...given) => {
       const [{ threads }, chance, roomPx] = given
       for (const { tree } of threads) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { evidenceOfRuns, settle } from '../../../../analysis/compare/judgement/comparison.ts'
 import { decideComparison } from '../../../../analysis/compare/judgement/decide-comparison.ts'
 import { ruleOnStored } from '../../../../analysis/compare/judgement/former-comparison.ts'
@@ -103,7 +103,7 @@ const side = (factor: fc.Arbitrary<number>) =>
     factor,
   })
 
-test('a ✓ needs every flaw gone, mark, sentence and exit codes agree, and a stored decision stays', () => {
+test('a ✓ needs every flaw gone, mark, sentence and exit codes agree, and a stored decision stays', async () => {
   const marks = new Set<string>()
   const property = fc.property(
     side(fc.constant(1)),
@@ -145,7 +145,7 @@ test('a ✓ needs every flaw gone, mark, sentence and exit codes agree, and a st
       assert.deepEqual([anew.answer, anew.exitCodes], [decision.answer, decision.exitCodes])
     },
   )
-  fc.assert(property, { seed: Number(process.env['SEED'] ?? 1), numRuns: 250 })
+  await fc.assert(property, { seed: Number(process.env['SEED'] ?? 1), numRuns: 250 })
   assert.equal(marks.size, 3)
 })
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
 import { storedComparisonDocument } from '../../../../analysis/compare/report/comparison-document.ts'
 import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
@@ -167,7 +167,7 @@ describe('a comparison', () => {
     assert.deepEqual([result.verdict, onlyMetric(result).unit], ['regression', 'number'])
   })
 
-  test('has levels that differ by exactly the change, regardless of the medians', () => {
+  test('has levels that differ by exactly the change, regardless of the medians', async () => {
     // The machine had two speeds, and chance decided which side got which, so the medians are 40 % apart.
     const base = [100, 101, 209, 210, 211, 100]
     const candidate = [100.5, 101.5, 210, 211, 120, 176]
@@ -178,7 +178,7 @@ describe('a comparison', () => {
     const seconds = fc.integer({ min: 0, max: 1e10 }).map((ns) => ns / 1e9)
     const sides = fc.array(seconds, { minLength: 1, maxLength: 9 })
     const designs = fc.constantFrom('interleaved' as const, 'recorded' as const)
-    fc.assert(
+    await fc.assert(
       fc.property(sides, sides, designs, (one, other, design) => {
         const result = compare({ 'rtt.p50': one }, { 'rtt.p50': other }, { design })
         const { scale, baseLevel: from, candidateLevel: to, change: by } = onlyMetric(result)
@@ -306,8 +306,8 @@ describe('for any numbers', () => {
     inconclusive: 'inconclusive',
   } as const
 
-  test('swapping the sides reverses the verdict', () => {
-    fc.assert(
+  test('swapping the sides reverses the verdict', async () => {
+    await fc.assert(
       fc.property(values, values, fc.constantFrom('interleaved', 'recorded'), (a, b, design) => {
         const [base, candidate] = [{ 'rtt.p50': a }, { 'rtt.p50': b }]
         const there = compare(base, candidate, { design })
@@ -319,8 +319,8 @@ describe('for any numbers', () => {
     )
   })
 
-  test('the unit makes no difference', () => {
-    fc.assert(
+  test('the unit makes no difference', async () => {
+    await fc.assert(
       fc.property(values, values, (a, b) => {
         const inMs = (each: readonly number[]) => ({ 'rtt.p50': each.map((value) => value * 1000) })
         const one = onlyMetric(compare({ 'rtt.p50': a }, { 'rtt.p50': b }))
@@ -331,8 +331,8 @@ describe('for any numbers', () => {
     )
   })
 
-  test('the change lies in its interval', () => {
-    fc.assert(
+  test('the change lies in its interval', async () => {
+    await fc.assert(
       fc.property(values, values, (a, b) => {
         const { change, interval } = onlyMetric(compare({ 'rtt.p50': a }, { 'rtt.p50': b }))
         const [low = 1, high = -1] = interval ?? []

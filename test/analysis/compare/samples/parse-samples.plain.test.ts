@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { decodeText } from '../../../../analysis/records/text-decoding.ts'
 import { chosenSeries } from '../../../support/chosen-series.ts'
 
@@ -61,9 +61,9 @@ describe('plain samples', () => {
     }
   })
 
-  test('are finite numbers or counted problems for any input', () => {
+  test('are finite numbers or counted problems for any input', async () => {
     const entry = fc.oneof(fc.double(), fc.string(), fc.constantFrom('', '[', '{', '#', 'null'))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(entry.map(String)), (lines) => {
         const { lists, bad, problems } = read(lines.join('\n'))
         assert.ok(lists.flat().every(Number.isFinite))
@@ -72,9 +72,9 @@ describe('plain samples', () => {
     )
   })
 
-  test('are read back unchanged', () => {
+  test('are read back unchanged', async () => {
     const finite = fc.double({ noNaN: true, noDefaultInfinity: true })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(finite, { minLength: 1 }), (values) => {
         const written = values.map((value) => value + 0)
         assert.deepEqual(read(written.join('\n')).lists, [written])

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { withPictureFirst } from '../../../../analysis/documents/render/first-screen.ts'
 import { arbitraryDocument } from '../../../support/arbitrary-document.ts'
 import { outlineOf } from '../../../support/in-document.ts'
@@ -44,7 +44,7 @@ test('timelines stay with the picture', () => {
   assert.equal(order([WARNINGS, CHARTS, slowest, TEXT]), 'charts slowest warnings text')
 })
 
-test('no block is lost or repeated', () => {
+test('no block is lost or repeated', async () => {
   const leaves = (blocks): string[] =>
     blocks
       .flatMap((one) =>
@@ -53,7 +53,7 @@ test('no block is lost or repeated', () => {
           : (one.facts ?? [one]).map((leaf) => JSON.stringify(leaf)),
       )
       .sort()
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryDocument(), (document) =>
       assert.deepEqual(leaves(withPictureFirst(document).blocks), leaves(document.blocks)),
     ),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { renderPage } from '../../../../analysis/documents/render/page.ts'
 import { sheetOf } from '../../../../analysis/stacks/graph/graph-sheet.ts'
 import type { Profile } from '../../../../analysis/stacks/profile.ts'
@@ -24,8 +24,8 @@ test('a flame graph contains profile data only as escaped text or escaped JSON',
   assert.ok(JSON.parse(json)[0].frames[0].name.includes('</script>'))
 })
 
-test('a flame graph renders for any profile, and without one', () => {
-  fc.assert(
+test('a flame graph renders for any profile, and without one', async () => {
+  await fc.assert(
     fc.property(arbitraryProfile(), (profile) => {
       assert.ok(pageOf(profile).endsWith('</html>\n'))
     }),

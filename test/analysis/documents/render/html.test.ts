@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Block, Document, Part } from '../../../../analysis/documents/document.ts'
 import { documentHtml } from '../../../../analysis/documents/render/html.ts'
 import { arbitraryDocument } from '../../../support/arbitrary-document.ts'
@@ -164,17 +164,17 @@ describe('a document as HTML', () => {
 })
 
 describe('whatever a document holds, its HTML', () => {
-  test('has the elements and attributes of the same document with harmless texts', () => {
+  test('has the elements and attributes of the same document with harmless texts', async () => {
     const marksOf = (document: Document) => documentHtml(document).text.replace(/[^<>"]/g, '')
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryDocument(), (document) =>
         assert.equal(marksOf(document), marksOf(harmless(document))),
       ),
     )
   })
 
-  test('has no terminal control or text direction characters', () => {
-    fc.assert(
+  test('has no terminal control or text direction characters', async () => {
+    await fc.assert(
       fc.property(arbitraryDocument(), (document) =>
         assert.doesNotMatch(
           documentHtml(document).text,

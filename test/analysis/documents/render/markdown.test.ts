@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Block, Document, Part } from '../../../../analysis/documents/document.ts'
 import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
 import { arbitraryDocument } from '../../../support/arbitrary-document.ts'
@@ -127,8 +127,8 @@ describe('whatever a document holds, its Markdown', () => {
   const always = (law: (markdown: string) => void) =>
     fc.assert(fc.property(arbitraryDocument(), (document) => law(renderMarkdown(document))))
 
-  test('has no element, link, mention or reference that was not put there', () => {
-    always((markdown) => {
+  test('has no element, link, mention or reference that was not put there', async () => {
+    await always((markdown) => {
       const marked = markdown.replace(FENCED, '').replaceAll('<!-- -->', '¦')
       // Markdown syntax has no effect here.
       const summaries = marked.match(SUMMARIES) ?? []
@@ -140,8 +140,8 @@ describe('whatever a document holds, its Markdown', () => {
     })
   })
 
-  test('has tables with as many cells in every line', () => {
-    always((markdown) => {
+  test('has tables with as many cells in every line', async () => {
+    await always((markdown) => {
       for (const [table] of markdown.replace(FENCED, '').matchAll(/(?:^\|.*\n)+/gm)) {
         const cells = table
           .trimEnd()
@@ -152,8 +152,10 @@ describe('whatever a document holds, its Markdown', () => {
     })
   })
 
-  test('has no terminal control or text direction characters', () => {
-    always((markdown) => assert.doesNotMatch(markdown, /(?!\n)[\p{Cc}\u202a-\u202e\u2066-\u2069]/u))
+  test('has no terminal control or text direction characters', async () => {
+    await always((markdown) =>
+      assert.doesNotMatch(markdown, /(?!\n)[\p{Cc}\u202a-\u202e\u2066-\u2069]/u),
+    )
   })
 })
 

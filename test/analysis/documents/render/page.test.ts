@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { allCharts, type Block, type Document } from '../../../../analysis/documents/document.ts'
 import { renderPage } from '../../../../analysis/documents/render/page.ts'
 import { arbitraryDocument } from '../../../support/arbitrary-document.ts'
@@ -40,8 +40,8 @@ describe('a page', () => {
     assert.doesNotMatch(page, /url\(|@import/)
   })
 
-  test('has no script but its own, whatever its document holds', () => {
-    fc.assert(
+  test('has no script but its own, whatever its document holds', async () => {
+    await fc.assert(
       fc.property(arbitraryDocument(), (document) => {
         const text = renderPage(document, ASSETS)
         const scripts = allCharts(document.blocks).length === 0 ? 2 : 3

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { IpReader } from '../../../../analysis/readers/packets/ip-reader.ts'
 import {
   captureFixture,
@@ -65,7 +65,7 @@ describe('the same packets give the same observations', () => {
   test('however they are wrapped and chunked', async () => {
     assert.equal(expected.filter((fact) => fact.includes('"isConfirmation":false')).length, 5)
     await fc.assert(
-      fc.asyncProperty(wrapping, fc.integer({ min: 200, max: 9000 }), async (wrap, chunkBytes) => {
+      fc.property(wrapping, fc.integer({ min: 200, max: 9000 }), async (wrap, chunkBytes) => {
         assert.deepEqual(factsOf(await observed([wrap(PACKETS)], [], chunkBytes)), expected)
       }),
       RUNS,
@@ -76,7 +76,7 @@ describe('the same packets give the same observations', () => {
     const cuts = fc.array(fc.nat(PACKETS.length), { minLength: 3, maxLength: 3 })
     const order = fc.shuffledSubarray([0, 1, 2, 3], { minLength: 4 })
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         cuts,
         order,
         fc.constantFrom(0, 1, 700),
@@ -96,7 +96,7 @@ describe('the same packets give the same observations', () => {
   test('split by host, with clock offsets', async () => {
     const offsets = fc.array(fc.integer({ min: -4e6, max: 4e6 }), { minLength: 8, maxLength: 8 })
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.shuffledSubarray(HOSTS, { minLength: 8 }),
         offsets,
         wrapping,
@@ -117,10 +117,13 @@ describe('the same packets give the same observations', () => {
   })
 
   test('concatenated into one file, or shuffled within it', async () => {
-    const [shuffled = []] = fc.sample(fc.shuffledSubarray(PACKETS, { minLength: PACKETS.length }), {
-      seed: 1,
-      numRuns: 1,
-    })
+    const [shuffled = []] = await fc.sample(
+      fc.shuffledSubarray(PACKETS, { minLength: PACKETS.length }),
+      {
+        seed: 1,
+        numRuns: 1,
+      },
+    )
     for (const packets of [HOSTS.flatMap(seenBy), shuffled, PACKETS.toReversed()]) {
       assert.deepEqual(factsOf(await observed([pcap(packets)])), expected)
     }
@@ -139,7 +142,7 @@ describe('the same packets give the same observations', () => {
   })
 
   test('among unrelated traffic', async () => {
-    const noise = fc.sample(fc.uint8Array({ minLength: 40, maxLength: 80 }), {
+    const noise = await fc.sample(fc.uint8Array({ minLength: 40, maxLength: 80 }), {
       seed: 1,
       numRuns: PACKETS.length,
     })

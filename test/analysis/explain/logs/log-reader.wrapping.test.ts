@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { diagnose } from '../../../../analysis/explain/diagnose.ts'
 import { ObservationStore } from '../../../../analysis/explain/observation-store.ts'
 import {
@@ -65,7 +65,7 @@ function answer({ observations, coverage }: ReadLogs): unknown {
 
 describe('the same log entries', () => {
   for (const [name, collect] of Object.entries(COLLECTORS)) {
-    test(`give the same observations through ${name}`, () => {
+    test(`give the same observations through ${name}`, async () => {
       const property = fc.property(
         entries,
         oneOf(PROGRAMS),
@@ -83,11 +83,11 @@ describe('the same log entries', () => {
           )
         },
       )
-      fc.assert(property, { seed: SEED, numRuns: 30 })
+      await fc.assert(property, { seed: SEED, numRuns: 30 })
     })
   }
 
-  test('give the same diagnosis in any order, split into files that overlap', () => {
+  test('give the same diagnosis in any order, split into files that overlap', async () => {
     const property = fc.property(
       entries,
       oneOf(COLLECTORS),
@@ -112,6 +112,6 @@ describe('the same log entries', () => {
         )
       },
     )
-    fc.assert(property, { seed: SEED, numRuns: 100 })
+    await fc.assert(property, { seed: SEED, numRuns: 100 })
   })
 })

@@ -1,7 +1,7 @@
 /** Every command reaches `failuresOf` and `attribute` by its own path. These properties follow each path. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { decideRateEnds, startsFailing } from '../../../../analysis/bisect/failure-search.ts'
 import { attributeRuns } from '../../../../analysis/check/attribute-case.ts'
 import { judgeCase } from '../../../../analysis/check/judge.ts'
@@ -57,7 +57,7 @@ function recordWith(changes) {
 
 const randomRunOf = (record) => judgeRun(record, scheduleOf(), LIMITS)
 
-test('all commands see the same failures in one record, whatever else went wrong', () => {
+test('all commands see the same failures in one record, whatever else went wrong', async () => {
   const property = fc.property(
     fc.subarray(FAILURES),
     fc.subarray(TROUBLES),
@@ -93,7 +93,7 @@ test('all commands see the same failures in one record, whatever else went wrong
       if (failures.length > 0) assert.equal(runVerdict(record).tone, 'bad')
     },
   )
-  fc.assert(property, { seed: SEED, numRuns: 150 })
+  await fc.assert(property, { seed: SEED, numRuns: 150 })
 })
 
 /** Whether each command blames the commit, if so many of `runs` runs per side have this failure. */
@@ -135,7 +135,7 @@ function blames(change, runs, commitFailed, baseFailed) {
   }
 }
 
-test('all commands reach the same blame from the same counts', () => {
+test('all commands reach the same blame from the same counts', async () => {
   const counts = fc
     .integer({ min: 1, max: 30 })
     .chain((runs) =>
@@ -155,7 +155,7 @@ test('all commands reach the same blame from the same counts', () => {
         assert.equal(isBlamed, status === 'new', command)
     },
   )
-  fc.assert(property, { seed: SEED, numRuns: 150 })
+  await fc.assert(property, { seed: SEED, numRuns: 150 })
   assert.equal(answers.size, 5)
 })
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { exitCodeUnder } from '../../../../analysis/judgement/decide.ts'
 import { assessRun } from '../../../../analysis/judgement/findings/assess-run.ts'
 import { isFailedRun } from '../../../../analysis/judgement/findings/invalid-runs.ts'
@@ -61,7 +61,7 @@ test('an accepted finding is ignored, and the next one decides', () => {
   )
 })
 
-test('a run has a ✓ exactly if no finding stands, and any other exit code than 0 has no ✓', () => {
+test('a run has a ✓ exactly if no finding stands, and any other exit code than 0 has no ✓', async () => {
   const property = fc.property(fc.subarray(Object.keys(FLAWS), { maxLength: 3 }), (kinds) => {
     const record = flawed(...kinds)
     const standing = assessRun(record).filter(({ code }) => effectOf(code, 'run') !== 'none')
@@ -70,7 +70,7 @@ test('a run has a ✓ exactly if no finding stands, and any other exit code than
     if (standing[0]) assert.ok(text.toLowerCase().includes(standing[0].summary.toLowerCase()), text)
     if (runExitCode(record, ['exit']) !== 0) assert.notEqual(tone, 'good', text)
   })
-  fc.assert(property, { seed: Number(process.env['SEED'] ?? 1), numRuns: 500 })
+  await fc.assert(property, { seed: Number(process.env['SEED'] ?? 1), numRuns: 500 })
 })
 
 // The codes are those without --fail-on, and with `exit`.

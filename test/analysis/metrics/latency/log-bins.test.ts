@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { logBins } from '../../../../analysis/metrics/latency/log-bins.ts'
 import { Ranked } from '../../../../analysis/metrics/latency/ranked.ts'
 
 describe('bins on a logarithmic axis', () => {
-  test('hold every sample once and touch each other', () => {
+  test('hold every sample once and touch each other', async () => {
     const sample = fc.double({ min: 1e-7, max: 10, noNaN: true })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(sample, { minLength: 1, maxLength: 300 }), (samples) => {
         const sorted = Float64Array.from(samples).sort()
         const bins = logBins(new Ranked(sorted))

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { thinned } from '../../../../analysis/metrics/latency/probe-sample.ts'
 import {
   cycleAt,
@@ -35,8 +35,8 @@ const table = fc.array(row, { minLength: 1, maxLength: 300 }).map((rows) => {
 const rowsOf = (of: ProbeTable) => Array.from({ length: of.length }, (_, at) => cycleAt(of, at))
 
 describe('a table that is thinned', () => {
-  test('keeps the number of cycles with each outcome', () => {
-    fc.assert(
+  test('keeps the number of cycles with each outcome', async () => {
+    await fc.assert(
       fc.property(table, fc.integer({ min: 1, max: 100 }), fc.nat(), (before, each, seed) => {
         const after = thinned(before, each, seededRandom(seed)).build()
         for (const outcome of PROBE_OUTCOMES) {
@@ -46,8 +46,8 @@ describe('a table that is thinned', () => {
     )
   })
 
-  test('keeps the slowest cycles unchanged, and invents none', () => {
-    fc.assert(
+  test('keeps the slowest cycles unchanged, and invents none', async () => {
+    await fc.assert(
       fc.property(table, fc.integer({ min: 1, max: 100 }), fc.nat(), (before, each, seed) => {
         const after = rowsOf(thinned(before, each, seededRandom(seed)).build())
         const all = rowsOf(before)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   quantileInterval,
   samplesNeeded,
@@ -26,8 +26,8 @@ describe('the interval of a quantile', () => {
     assert.deepEqual(quantileInterval(100, 0.5), { lower: 40, upper: 61 })
   })
 
-  test('covers at least 95 %, and no narrower equal-tailed one would', () => {
-    fc.assert(
+  test('covers at least 95 %, and no narrower equal-tailed one would', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 6, max: 800 }),
         fc.constantFrom(0.1, 0.5, 0.9, 0.95, 0.99),
@@ -47,8 +47,8 @@ describe('the interval of a quantile', () => {
     )
   })
 
-  test('has the sample quantile inside', () => {
-    fc.assert(
+  test('has the sample quantile inside', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 6, max: 100_000 }),
         fc.double({ min: 0.01, max: 0.999, noNaN: true }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { rank } from '../../../../analysis/metrics/latency/ranked.ts'
 import { Samples, samplesOf } from '../../../../analysis/metrics/latency/samples.ts'
 
@@ -8,8 +8,8 @@ const duration = fc.double({ min: 1e-8, max: 1e4, noNaN: true })
 const some = fc.array(duration, { minLength: 1, maxLength: 200 })
 
 describe('samples that are counted in bins', () => {
-  test('have every rank within 0.1 %, and an exact minimum and maximum', () => {
-    fc.assert(
+  test('have every rank within 0.1 %, and an exact minimum and maximum', async () => {
+    await fc.assert(
       fc.property(some, some, fc.nat(300), (first, second, coarseAfter) => {
         const samples = new Samples()
         for (const [index, sampleS] of first.entries()) {
@@ -51,8 +51,8 @@ describe('samples that are counted in bins', () => {
   })
 })
 
-test('stored samples can be looked up by rank', () => {
-  fc.assert(
+test('stored samples can be looked up by rank', async () => {
+  await fc.assert(
     fc.property(some, (all) => {
       const sorted = all.toSorted((a, b) => a - b)
       const ranked = rank([samplesOf(all)])

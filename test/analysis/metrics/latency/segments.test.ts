@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   KERNEL_STAMP_ERROR_NS_MAX,
   type RoundTrip,
@@ -50,11 +50,11 @@ describe('a round trip', () => {
     }
   })
 
-  test('is split into six parts, none below zero, that sum to the RTT', () => {
+  test('is split into six parts, none below zero, that sum to the RTT', async () => {
     const durationNs = fc.nat(10_000_000)
     const error = fc.integer({ min: -KERNEL_STAMP_ERROR_NS_MAX, max: KERNEL_STAMP_ERROR_NS_MAX })
     const start = fc.nat(2 ** 50)
-    fc.assert(
+    await fc.assert(
       fc.property(
         start,
         fc.tuple(durationNs, durationNs, durationNs, durationNs, durationNs, durationNs),
@@ -84,7 +84,7 @@ describe('a round trip', () => {
     )
   })
 
-  test('of any seven moments is split into parts that sum to the RTT, or not at all', () => {
+  test('of any seven moments is split into parts that sum to the RTT, or not at all', async () => {
     const moment = fc.integer({ min: 0, max: 40_000 })
     const trips = fc.record({
       sentNs: moment,
@@ -95,7 +95,7 @@ describe('a round trip', () => {
       awakeNs: moment,
       ackNs: moment,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(trips, (any) => {
         const split = splitRoundTrip(any)
         if (split === undefined) return

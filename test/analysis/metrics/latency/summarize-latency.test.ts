@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   PERCENTILE_NAMES,
   summarizeLatency,
@@ -56,9 +56,9 @@ describe('a summary of latencies', () => {
     assert.deepEqual([...sequence], [3, 1, 2])
   })
 
-  test('is ordered, within the extremes, and each interval holds its percentile', () => {
+  test('is ordered, within the extremes, and each interval holds its percentile', async () => {
     const sample = fc.double({ min: 1e-7, max: 10, noNaN: true })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(sample, { minLength: 1, maxLength: 600 }), (samples) => {
         const summary = summarizeLatency([Float64Array.from(samples)])
         const known = PERCENTILE_NAMES.flatMap((name) => summary[name] ?? [])

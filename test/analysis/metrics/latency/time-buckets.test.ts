@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   highestRtts,
   rangeOf,
@@ -67,12 +67,12 @@ describe('buckets of time', () => {
     assert.equal(rttBuckets(rows(200), range, 1)[0]?.p99S, 198)
   })
 
-  test('lose no probe', () => {
+  test('lose no probe', async () => {
     const row = fc.tuple(
       fc.double({ min: -1, max: 11, noNaN: true }),
       fc.oneof(fc.double({ min: 1e-6, max: 1, noNaN: true }), fc.constant(Number.NaN)),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(row, { maxLength: 200 }), fc.integer({ min: 1, max: 30 }), (rows, n) => {
         const buckets = rttBuckets(tableOf(rows), { fromS: 0, toS: 10 }, n)
         const counted = buckets.reduce((sum, bucket) => sum + bucket.count + bucket.timedOut, 0)

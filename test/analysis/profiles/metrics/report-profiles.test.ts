@@ -50,9 +50,9 @@ test('an empty profile gives a view without threads', () => {
   assert.deepEqual([view?.shown, view?.functions, view?.samples], [null, [], 0])
 })
 
-test('the record can be read back for any profile', () => {
+test('the record can be read back for any profile', async () => {
   const line = fc.tuple(fc.array(fc.string(), { minLength: 1 }), fc.nat(1000))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line), (lines) => {
       const text = lines.map(([frames, count]) => `${frames.join(';')} ${count}`).join('\n')
       const report = reportProfiles([parseFolded(text, OPTIONS)], 997)

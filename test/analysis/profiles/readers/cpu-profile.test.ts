@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { viewOf } from '../../../../analysis/profiles/metrics/report-profiles.ts'
 import { parseCpuProfile } from '../../../../analysis/profiles/readers/cpu-profile.ts'
 import { foldedStacks } from '../../../../analysis/profiles/readers/folded.ts'
@@ -157,8 +157,8 @@ describe('a V8 CPU profile', () => {
     assert.equal(summarizeProfile(parse({ nodes })).samples, 2)
   })
 
-  test('is parsed without an exception for any input', () => {
-    fc.assert(
+  test('is parsed without an exception for any input', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), fc.json()), (text) => {
         assert.equal(parseCpuProfile(text, { thread: 'x' }).kind, 'wall')
       }),
@@ -166,7 +166,9 @@ describe('a V8 CPU profile', () => {
     const odd = fc.oneof(fc.jsonValue(), fc.integer({ min: 0, max: 3 }))
     const node = fc.record({ id: odd, callFrame: odd, children: fc.array(odd), hitCount: odd })
     const value = { nodes: fc.array(node), samples: fc.array(odd), timeDeltas: fc.array(odd) }
-    fc.assert(fc.property(fc.record({ ...value, endTime: odd }), (given) => void parse(given)))
+    await fc.assert(
+      fc.property(fc.record({ ...value, endTime: odd }), (given) => void parse(given)),
+    )
   })
 
   test('of our own code shows its functions and layers by name', async () => {

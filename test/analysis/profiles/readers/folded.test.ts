@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   type FoldedOptions,
   foldedStacks,
@@ -26,8 +26,8 @@ describe('folded stacks', () => {
     )
   })
 
-  test('are read back unchanged for any names', () => {
-    fc.assert(
+  test('are read back unchanged for any names', async () => {
+    await fc.assert(
       fc.property(arbitraryProfile(), (profile) => {
         const back = readBack(profile)
         assert.deepEqual(back.problems, [])
@@ -91,13 +91,13 @@ describe('folded stacks', () => {
     )
   })
 
-  test('have their invalid lines counted instead of being rejected', () => {
+  test('have their invalid lines counted instead of being rejected', async () => {
     const { problems, threads } = parseFolded('nonsense\n\na;b x\na;b 1\n', OPTIONS)
     assert.deepEqual(problems, [
       { what: 'lines skipped: not a stack followed by a number', count: 2 },
     ])
     assert.equal(threads.length, 1)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary-ascii' }), (text) => void parseFolded(text, OPTIONS)),
     )
   })

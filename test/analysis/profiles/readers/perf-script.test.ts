@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { foldedStacks } from '../../../../analysis/profiles/readers/folded.ts'
 import {
   PerfScriptParser,
@@ -164,9 +164,9 @@ describe('context switches', () => {
 })
 
 describe('the text of perf script', () => {
-  test('is parsed the same for any chunk size', () => {
+  test('is parsed the same for any chunk size', async () => {
     const whole = parse(ON_CPU + OFF_CPU)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.nat(400)), (sizes) => {
         const parser = new PerfScriptParser({ title: 'perf' })
         let rest = ON_CPU + OFF_CPU
@@ -180,7 +180,7 @@ describe('the text of perf script', () => {
     )
   })
 
-  test('may be arbitrary, and unrecognized lines are counted', () => {
+  test('may be arbitrary, and unrecognized lines are counted', async () => {
     const { problems, threads } = only('# captured on: x\nnonsense\n\t 12 f (x)\n')
     assert.deepEqual(problems, [{ what: 'unrecognized lines', count: 2 }])
     assert.deepEqual(threads, [])
@@ -188,9 +188,9 @@ describe('the text of perf script', () => {
       parse('').map(({ kind }) => kind),
       ['on-cpu'],
     )
-    fc.assert(fc.property(fc.string({ unit: 'binary-ascii' }), (text) => void parse(text)))
+    await fc.assert(fc.property(fc.string({ unit: 'binary-ascii' }), (text) => void parse(text)))
     const cut = fc.tuple(fc.nat(ON_CPU.length), fc.nat(80), fc.string())
-    fc.assert(
+    await fc.assert(
       fc.property(cut, ([at, length, put]) => {
         parse(ON_CPU.slice(0, at) + put + ON_CPU.slice(at + length) + OFF_CPU)
       }),

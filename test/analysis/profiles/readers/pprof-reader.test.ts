@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { gunzipSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Profile as PprofProfile, StringTable } from 'pprof-format'
 import { viewOf } from '../../../../analysis/profiles/metrics/report-profiles.ts'
 import { foldedStacks } from '../../../../analysis/profiles/readers/folded.ts'
@@ -91,8 +91,8 @@ test('pprof is distinguished from text formats', () => {
     assert.equal(isPprof(Buffer.from('handle;probe 3\n', encoding)), false)
 })
 
-test('our own export reads back with every sample', () => {
-  fc.assert(
+test('our own export reads back with every sample', async () => {
+  await fc.assert(
     fc.property(arbitraryProfile(), (profile) => {
       const samples = read(encodePprof(profile)).map((one) => viewOf(one).samples)
       assert.equal(samples[0] ?? 0, viewOf(profile).samples)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Profile as PprofProfile } from 'pprof-format'
 import { encodePprof } from '../../../../analysis/profiles/readers/pprof.ts'
 import { arbitraryProfile, profileFrom } from '../../../support/arbitrary-profile.ts'
@@ -33,8 +33,8 @@ test('pprof holds samples and nanoseconds, innermost function first', () => {
   ])
 })
 
-test('pprof holds every sample of any profile', () => {
-  fc.assert(
+test('pprof holds every sample of any profile', async () => {
+  await fc.assert(
     fc.property(arbitraryProfile(), (profile) => {
       const { sample } = PprofProfile.decode(encodePprof(profile))
       const all = profile.threads.flatMap(({ tree }) => tree.samples.filter((count) => count > 0))

@@ -87,8 +87,8 @@ describe('a log of --prof', () => {
     ])
   })
 
-  test('never throws for any input', () => {
-    fc.assert(
+  test('never throws for any input', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.anything()), fc.array(fc.anything()), (code, ticks) => {
         const text = JSON.stringify({ code, ticks }, (_, value) =>
           typeof value === 'bigint' ? Number(value) : value,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { createCipheriv } from 'node:crypto'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { readMemberlistDatagram } from '../../../../analysis/readers/memberlist/datagram.ts'
 import { compound, DATAGRAMS, datagram } from '../../../support/memberlist-datagrams.ts'
 
@@ -76,8 +76,8 @@ describe('a memberlist datagram', () => {
     assert.equal(read(datagram('compressed').subarray(0, -2)).problem, 'wrongly compressed')
   })
 
-  test('never throws for any input', () => {
-    fc.assert(
+  test('never throws for any input', async () => {
+    await fc.assert(
       fc.property(some, fc.nat(80), fc.integer({ min: 0, max: 255 }), (bytes, at, value) => {
         const changed = Uint8Array.from(bytes)
         changed[at % changed.length] = value
@@ -87,7 +87,7 @@ describe('a memberlist datagram', () => {
         }
       }),
     )
-    fc.assert(fc.property(fc.uint8Array(), (bytes) => void read(bytes)))
+    await fc.assert(fc.property(fc.uint8Array(), (bytes) => void read(bytes)))
   })
 
   test('cannot exhaust the parser with deeply nested compound messages or lists', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { unpackLzw } from '../../../../analysis/readers/memberlist/lzw.ts'
 
 const CODES_MAX = 4096
@@ -54,9 +54,9 @@ function pack(bytes: Uint8Array): Uint8Array {
 }
 
 describe('LZW decompression', () => {
-  test('restores the original data', () => {
+  test('restores the original data', async () => {
     const bytes = fc.array(fc.constantFrom(0, 1, 65, 255), { maxLength: 3000 })
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, (some) => {
         assert.deepEqual(unpackLzw(pack(Uint8Array.from(some)), 3000), Uint8Array.from(some))
       }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { parseSwimRsLog } from '../../../../analysis/report/swim-rs/parse-log.ts'
 
 const at = (second: number, message: string) =>
@@ -64,7 +64,7 @@ describe('a log of swim-rs', () => {
     assert.equal(log.samples.length, 0)
   })
 
-  test('may contain arbitrary text', () => {
-    fc.assert(fc.property(fc.string({ unit: 'binary' }), (text) => void parseSwimRsLog(text)))
+  test('may contain arbitrary text', async () => {
+    await fc.assert(fc.property(fc.string({ unit: 'binary' }), (text) => void parseSwimRsLog(text)))
   })
 })

@@ -1,7 +1,7 @@
 /** Which cause a slow probe gets from each kind of evidence, and when it gets none. Times are in milliseconds here. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type {
   Observations,
   ProcessInterval,
@@ -256,7 +256,7 @@ describe('from the members’ stalls', () => {
     assert.equal(found(indirect, observed({ a: QUIET })), 'unknown')
   })
 
-  test('whatever the order of a stall’s phases, a named cause took more than half of the delay', () => {
+  test('whatever the order of a stall’s phases, a named cause took more than half of the delay', async () => {
     const phase = fc.tuple(
       fc.constantFrom('busy', 'gc', 'cpu-wait', 'blocked'),
       fc.integer({ min: 1, max: 20 }),
@@ -296,10 +296,13 @@ describe('from the members’ stalls', () => {
       )
     }
     const share = fc.double({ min: 0, max: 1, noNaN: true })
-    fc.assert(fc.property(fc.array(phase, { minLength: 1, maxLength: 4 }), share, fc.nat(2), law), {
-      seed: 1,
-      numRuns: 500,
-    })
+    await fc.assert(
+      fc.property(fc.array(phase, { minLength: 1, maxLength: 4 }), share, fc.nat(2), law),
+      {
+        seed: 1,
+        numRuns: 500,
+      },
+    )
     assert.ok(named > 50, `${named}`)
   })
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   BusiestWindow,
   type MomentCall,
@@ -24,8 +24,8 @@ function momentOf(calls: readonly MomentCall[]) {
 }
 
 describe('the busiest moment', () => {
-  test('is the ten milliseconds in which the most calls ended', () => {
-    fc.assert(
+  test('is the ten milliseconds in which the most calls ended', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 0, max: 200 }), { minLength: 1, maxLength: 80 }),
         (millis) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { summarizeLatency } from '../../../../analysis/metrics/latency/summarize-latency.ts'
 import { DurationHistogram } from '../../../../analysis/syscalls/metrics/duration-histogram.ts'
 
@@ -17,8 +17,8 @@ function histogramOf(ns: readonly number[]): DurationHistogram {
 }
 
 describe('a histogram of durations', () => {
-  test('has percentiles within 1 % of the exact ones, and withholds the same percentiles', () => {
-    fc.assert(
+  test('has percentiles within 1 % of the exact ones, and withholds the same percentiles', async () => {
+    await fc.assert(
       fc.property(durations, (ns) => {
         // Below a microsecond, whole nanoseconds are coarser than 1 %. At the other end, durations are capped at 13 days.
         const usual = ns.map((one) => Math.min(1e14, Math.max(1000, one)))
@@ -40,8 +40,8 @@ describe('a histogram of durations', () => {
     )
   })
 
-  test('keeps the exact count, total, minimum and maximum', () => {
-    fc.assert(
+  test('keeps the exact count, total, minimum and maximum', async () => {
+    await fc.assert(
       fc.property(durations, (ns) => {
         const { count, totalS, minS, maxS, meanS } = histogramOf(ns).timing()
         const total = ns.reduce((sum, one) => sum + one, 0)
@@ -54,8 +54,8 @@ describe('a histogram of durations', () => {
     )
   })
 
-  test('does not care about the order', () => {
-    fc.assert(
+  test('does not care about the order', async () => {
+    await fc.assert(
       fc.property(durations, (ns) => {
         const [there, back] = [histogramOf(ns), histogramOf(ns.toReversed())]
         assert.deepEqual(there.octaves(), back.octaves())
@@ -64,8 +64,8 @@ describe('a histogram of durations', () => {
     )
   })
 
-  test('counts every sample in exactly one of its contiguous doubling bins', () => {
-    fc.assert(
+  test('counts every sample in exactly one of its contiguous doubling bins', async () => {
+    await fc.assert(
       fc.property(durations, (ns) => {
         const bins = histogramOf(ns).octaves()
         assert.equal(

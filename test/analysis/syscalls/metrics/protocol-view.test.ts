@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ReportedRtt } from '../../../../analysis/syscalls/metrics/protocol-view.ts'
 import { SyscallSummary } from '../../../../analysis/syscalls/metrics/summarize.ts'
 import {
@@ -143,7 +143,7 @@ describe('the protocol as system calls show it', () => {
     assert.deepEqual(texts, ['ping #0 to 127.0.0.1:9001', 'ack #0 from 127.0.0.1:9001'])
   })
 
-  test('has counts that balance, whatever is sent and received', () => {
+  test('has counts that balance, whatever is sent and received', async () => {
     const anyMessage = fc.record({
       kind: fc.constantFrom('ping', 'ack', 'ping-req', 'gossip'),
       sequence: fc.integer({ min: 0, max: 9 }),
@@ -153,7 +153,7 @@ describe('the protocol as system calls show it', () => {
       tid: fc.integer({ min: 1, max: 2 }),
       descriptor: fc.constantFrom('', 'UDP:[127.0.0.1:9000]'),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyMessage, { maxLength: 120 }), (messages) => {
         const fakes = messages.map(({ kind, sequence, isSent, ...rest }, index) => {
           const text = kind === 'gossip' ? kind : `${kind} ${sequence}`

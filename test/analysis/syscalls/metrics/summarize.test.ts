@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type SyscallReport, syscallReport } from '../../../../analysis/records/syscall-report.ts'
 import { SyscallSummary } from '../../../../analysis/syscalls/metrics/summarize.ts'
 import { type FakeSyscall, feed, probing, sends } from '../../../support/fake-syscall.ts'
@@ -34,8 +34,8 @@ describe('a summary of system calls', () => {
     assert.deepEqual([report.calls, report.errors], [3, 1])
   })
 
-  test('has consistent totals across its tables', () => {
-    fc.assert(
+  test('has consistent totals across its tables', async () => {
+    await fc.assert(
       fc.property(fc.array(anyCall, { maxLength: 200 }), (fakes) => {
         const report = summaryOf(fakes)
         const sum = <T>(items: readonly T[], of: (item: T) => number) =>
@@ -67,8 +67,8 @@ describe('a summary of system calls', () => {
     )
   })
 
-  test('does not depend on how the calls of threads are interleaved', () => {
-    fc.assert(
+  test('does not depend on how the calls of threads are interleaved', async () => {
+    await fc.assert(
       fc.property(fc.array(anyCall, { maxLength: 100 }), (fakes) => {
         const ofOrder = ({
           busiest,

@@ -85,7 +85,7 @@ test("a build error shows the proxy's URL without its password", async () => {
   assert.ok(message.includes('https://***@proxy/m/@v/v1.0.0.mod'), message)
 })
 
-test('Go is too old for the pinned memberlist below 1.25, unless it upgrades itself', async () => {
+test('Go is too old for the pinned memberlist below 1.27, unless it upgrades itself', async () => {
   const problem = async (go: string, mode: string, version = memberlist.pinned) => {
     const programs = {
       'go version': { text: `go version go${go} linux/amd64` },
@@ -96,8 +96,8 @@ test('Go is too old for the pinned memberlist below 1.25, unless it upgrades its
   }
   assert.equal(await problem('1.19.8', ''), 'old-toolchain')
   assert.equal(await problem('1.9', ''), 'old-toolchain')
-  assert.equal(await problem('1.24.4', 'local'), 'old-toolchain')
-  assert.equal(await problem('1.24.4', 'auto'), undefined)
-  assert.equal(await problem('1.25.0', 'local'), undefined)
+  assert.equal(await problem('1.26.4', 'local'), 'old-toolchain')
+  assert.equal(await problem('1.26.4', 'auto'), undefined)
+  assert.equal(await problem('1.27.0', 'local'), undefined)
   assert.equal(await problem('1.19.8', '', 'v0.3.1'), undefined)
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   completePrompt,
   PROMPT_COMMANDS,
@@ -43,8 +43,10 @@ describe('a line at the prompt', () => {
     })
   }
 
-  test('never throws', () => {
-    fc.assert(fc.property(fc.string(), (line) => typeof parsePromptLine(line).ok === 'boolean'))
+  test('never throws', async () => {
+    await fc.assert(
+      fc.property(fc.string(), (line) => typeof parsePromptLine(line).ok === 'boolean'),
+    )
   })
 })
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Paint } from '../../../../harness/cli/terminal/paint.ts'
 import { paintLines, paintText } from '../../../../harness/cli/terminal/paint-text.ts'
 
@@ -20,11 +20,11 @@ test('line breaks are kept only by paintLines', () => {
   assert.equal(paintLines('one\r\ntwo\u0007\nthree', marked), 'one\n  two\\u0007\n  three')
 })
 
-test('no text can control a terminal', () => {
+test('no text can control a terminal', async () => {
   const hostile = fc.string({
     unit: fc.oneof(fc.constantFrom('\u001b', '\u009b', '\r', '\u202e'), fc.string()),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(hostile, (text) => {
       for (const paint of [paintText, paintLines]) {
         assert.doesNotMatch(paint(text, marked), /(?!\n)[\p{Cc}\u202a-\u202e]/u)

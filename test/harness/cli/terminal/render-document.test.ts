@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { stripVTControlCharacters, styleText } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type {
   Block,
   Column,
@@ -242,8 +242,8 @@ describe('for any document,', () => {
   const documents = arbitraryDocument()
   const widths = fc.integer({ min: 30, max: 120 })
 
-  test('no control or direction character reaches the terminal', () => {
-    fc.assert(
+  test('no control or direction character reaches the terminal', async () => {
+    await fc.assert(
       fc.property(documents, widths, (document, columns) => {
         const text = renderDocument(document, { columns, paint: plain })
         assert.doesNotMatch(text.replaceAll('\n', ''), /[\p{Cc}\u202a-\u202e\u2066-\u2069]/u)
@@ -251,8 +251,8 @@ describe('for any document,', () => {
     )
   })
 
-  test('it reads the same in colour', () => {
-    fc.assert(
+  test('it reads the same in colour', async () => {
+    await fc.assert(
       fc.property(documents, widths, (document, columns) => {
         const colourful = renderDocument(document, { columns, paint: COLOURS })
         const colourless = renderDocument(document, { columns, paint: plain })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type Column, table } from '../../../../harness/cli/terminal/table.ts'
 import { widthOf } from '../../../../harness/cli/terminal/text.ts'
 
@@ -63,9 +63,9 @@ describe('a table', () => {
     assert.deepEqual(table(bare, [['x']], { columns: 80, indent: '  ' }), ['  x'])
   })
 
-  test('is never wider than its room, once the columns of rank 0 fit', () => {
+  test('is never wider than its room, once the columns of rank 0 fit', async () => {
     const cell = fc.string({ unit: fc.constantFrom('a', 'µ', '–', ' '), maxLength: 12 })
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(cell, cell, cell), { maxLength: 8 }),
         fc.integer({ min: 12, max: 60 }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { joinFitting, truncate, widthOf, wrap } from '../../../../harness/cli/terminal/text.ts'
 
 describe('text in a terminal', () => {
@@ -16,12 +16,12 @@ describe('text in a terminal', () => {
     assert.deepEqual(wrap('see /a/very/long/path now', 10), ['see', '/a/very/long/path', 'now'])
   })
 
-  test('loses no word when it is broken, and fits as far as its words do', () => {
+  test('loses no word when it is broken, and fits as far as its words do', async () => {
     const words = fc.array(
       fc.string({ unit: fc.constantFrom('a', 'b', 'µ'), minLength: 1, maxLength: 8 }),
       { minLength: 1 },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(words, fc.integer({ min: 10, max: 40 }), (parts, columns) => {
         const lines = wrap(parts.join(' '), columns, '  ')
         assert.deepEqual(

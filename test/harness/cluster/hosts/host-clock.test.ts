@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { HostClock } from '../../../../harness/cluster/hosts/host-clock.ts'
 
 const EVERY_NS = 500e6
@@ -19,8 +19,8 @@ const hosts = fc.record({
 })
 
 describe('the clock of a host', () => {
-  test('stays within its error bound, and preserves the order of events', () => {
-    fc.assert(
+  test('stays within its error bound, and preserves the order of events', async () => {
+    await fc.assert(
       fc.property(hosts, ({ aheadNs, drift, waysNs }) => {
         const clock = new HostClock()
         const theirs = (oursNs: number) => Math.round(oursNs * (1 + drift) + aheadNs)

@@ -1,7 +1,7 @@
 /** Member changes that agents batch into rows are expanded into the equivalent single lines. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   MEMBER_REASONS,
   MEMBER_STATES,
@@ -40,8 +40,8 @@ function heard(events: readonly MemberEvent[]) {
 }
 
 describe('member changes in rows', () => {
-  test('reach listeners as single lines, however many there are', () => {
-    fc.assert(
+  test('reach listeners as single lines, however many there are', async () => {
+    await fc.assert(
       fc.property(fc.array(change, { minLength: 1, maxLength: 20 }), (events) => {
         const lines = new ContractLines(AGENT)
         assert.deepEqual(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { AgentEvent } from '../../../../agent/contract.ts'
 import { zeroCounters } from '../../../../agent/protocol/counters.ts'
 import { Announcements } from '../../../../harness/cluster/members/announcements.ts'
@@ -176,8 +176,8 @@ describe('a line from an agent', () => {
     assert.match(parsed.problem, /^rows/)
   })
 
-  test('never makes the parser throw', () => {
-    fc.assert(
+  test('never makes the parser throw', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), fc.json(), mutated()), (line) => {
         const parsed = parseAgentLine(line)
         assert.equal(typeof (parsed.ok ? parsed.event.agent : parsed.problem), 'string')

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { MemberViews } from '../../../../harness/cluster/members/views.ts'
 
 type Line = Parameters<MemberViews['take']>[0]
@@ -42,7 +42,7 @@ test('a stopped agent has no view, and does not hold up convergence', () => {
   assert.equal(views.isAgreed, true)
 })
 
-test('the incremental counts match a full recount', () => {
+test('the incremental counts match a full recount', async () => {
   const agent = fc.constantFrom('a', 'b', 'c', 'd')
   const step = fc.oneof(
     fc.record({ kind: fc.constant('add' as const), agent }),
@@ -54,7 +54,7 @@ test('the incremental counts match a full recount', () => {
       state: fc.constantFrom('alive' as const, 'suspect' as const, 'dead' as const),
     }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const views = new MemberViews()
       const running = new Set<string>()
@@ -88,7 +88,7 @@ test('an agent is not among the members it sees', () => {
   assert.deepEqual(Object.fromEntries(views.countsOf('a')), { dead: 1, alive: 1 })
 })
 
-test('a converged start is equivalent to each member reporting all others alive', () => {
+test('a converged start is equivalent to each member reporting all others alive', async () => {
   const all = ['a', 'b', 'c', 'd']
   const agent = fc.constantFrom(...all, 'e')
   const state = fc.constantFrom('alive' as const, 'suspect' as const, 'dead' as const)
@@ -96,7 +96,7 @@ test('a converged start is equivalent to each member reporting all others alive'
     fc.record({ kind: fc.constantFrom('add' as const, 'forget' as const), agent }),
     fc.record({ kind: fc.constant('line' as const), agent, peer: agent, state }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const [begun, told] = [new MemberViews(), new MemberViews()]
       begun.begin(all, 0)

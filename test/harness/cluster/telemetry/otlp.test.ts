@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { plainAttributes, spansOf } from '../../../../harness/cluster/telemetry/otlp.ts'
 
 const KIND = fc.constantFrom('stringValue', 'intValue', 'doubleValue', 'boolValue', 'bytesValue')
@@ -76,7 +76,7 @@ describe('a span is refused', () => {
   }
 })
 
-test('every accepted span can be used in calculations and stored in a record', () => {
+test('every accepted span can be used in calculations and stored in a record', async () => {
   const scalar = fc.oneof(fc.string(), fc.double(), fc.bigInt().map(String), fc.boolean())
   const odd = fc.oneof(scalar, fc.constant(null), fc.jsonValue())
   const attribute = fc.tuple(KIND, odd).map(([kind, value]) => {
@@ -84,7 +84,7 @@ test('every accepted span can be used in calculations and stored in a record', (
   })
   const time = odd.map((startTimeUnixNano) => ({ startTimeUnixNano }))
   let taken = 0
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(attribute, time), (some) => {
       for (const one of spansOf(requestOf({ ...span, ...some })) ?? []) {
         taken += 1
@@ -98,8 +98,8 @@ test('every accepted span can be used in calculations and stored in a record', (
   assert.ok(taken > 0)
 })
 
-test('looking for spans never throws', () => {
-  fc.assert(
+test('looking for spans never throws', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const found = spansOf({ resourceSpans: value })
       assert.ok(found === undefined || Array.isArray(found))

@@ -1,7 +1,7 @@
 /** How a file is written must not change what is concluded from its numbers. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Verdict } from '../../../../analysis/records/comparison.ts'
 import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
 import { compareTexts, goLines, noisy } from '../../../support/compared-texts.ts'
@@ -58,7 +58,7 @@ for (const [format, write] of Object.entries(SINGLE)) {
         timesMs.map((one) => 1000 / one),
         '/s',
       )
-    const property = fc.asyncProperty(sides, async ({ base, candidate, truth }) => {
+    const property = fc.property(sides, async ({ base, candidate, truth }) => {
       const verdict = await verdictOf(write(base, 'ms'), write(candidate, 'ms'))
       if (truth) assert.equal(verdict, truth)
       assert.equal(
@@ -95,7 +95,7 @@ for (const [format, write] of Object.entries(SEVERAL)) {
   test(`${format}: swapping reverses a suite's verdict, and neither order nor an unrelated series does`, async () => {
     const verdictOf = async (base: Named[], candidate: Named[]) =>
       (await compareTexts(write(base), write(candidate))).verdict
-    const property = fc.asyncProperty(sides, async ({ base, candidate, other, truth }) => {
+    const property = fc.property(sides, async ({ base, candidate, other, truth }) => {
       const [steady, added]: [Named, Named] = [
         ['Steady', other.map(() => 700)],
         ['New', other],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { decisionOf } from '../../../../analysis/compare/report/comparison-verdict.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
 import { compareTexts } from '../../../support/compared-texts.ts'
@@ -39,7 +39,7 @@ const tables = fc.record({
 
 test('a named measurement that is made much worse in one file never gets a ✓', async () => {
   let regressions = 0
-  const property = fc.asyncProperty(
+  const property = fc.property(
     tables,
     async ({ heading, shape, key, order, benchmarks, scalesAll, factor }) => {
       const textOf = (scale: number): string => {

@@ -23,14 +23,6 @@ describe('the host checks', () => {
     })
   })
 
-  test('require a recent Node', async () => {
-    const [node] = await Promise.all(
-      HOST_CHECKS.map((check) => check(fakeMachine({ nodeVersion: 'v18.20.8' }))),
-    )
-    assert.equal(node?.status, 'missing')
-    assert.equal(node?.required, true)
-  })
-
   test('warn about conditions that distort latencies', async () => {
     const ill = await statuses({
       cores: 1,

@@ -4,7 +4,7 @@ import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { UserError } from '../../../../harness/machine/errors.ts'
 import { runPlan } from '../../../../harness/measurements/experiment/engine.ts'
 import {
@@ -139,8 +139,8 @@ describe('the engine', () => {
 describe('the order of trials', () => {
   const [seeds, counts] = [fc.nat({ max: 2 ** 32 - 1 }), fc.nat({ max: 60 })]
 
-  test('starts with each side equally often wherever it ends, and alike for any length', () => {
-    fc.assert(
+  test('starts with each side equally often wherever it ends, and alike for any length', async () => {
+    await fc.assert(
       fc.property(seeds, counts, counts, (seed, some, more) => {
         const pairs = balancedPairs(1, -1, some, seed)
         assert.ok(Math.abs(pairs.reduce((sum, [first]) => sum + first, 0)) <= 1)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Inbox, InFlight } from '../../../../harness/network/conditions/in-flight.ts'
 
 /** Advances time in steps, and records when each packet is delivered. */
@@ -27,9 +27,9 @@ describe('packets in flight', () => {
     assert.equal(inFlight.takeDue(30)?.packet, 'late')
   })
 
-  test('reach a slow receiver late and in order', () => {
+  test('reach a slow receiver late and in order', async () => {
     const arrivals = fc.uniqueArray(fc.nat({ max: 1000 }), { minLength: 1 })
-    fc.assert(
+    await fc.assert(
       fc.property(arrivals, fc.integer({ min: 1, max: 500 }), (times, starvedMs) => {
         const inbox = new Inbox<number>()
         inbox.starve(starvedMs, 0)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Conditions } from '../../../../harness/network/conditions/conditions.ts'
 import { NetworkConditions } from '../../../../harness/network/conditions/network-conditions.ts'
 import type { Fate } from '../../../../harness/network/conditions/packet-fate.ts'
@@ -17,7 +17,7 @@ function connected(network: NetworkConditions<string>): string[] {
 }
 
 describe('the conditions of a network', () => {
-  test('give the n-th packet between two members the same fate, whatever others send', () => {
+  test('give the n-th packet between two members the same fate, whatever others send', async () => {
     const fates = (noise: readonly (readonly [string, string])[]): Fate[] => {
       const network = new NetworkConditions(7)
       network.begin({ loss: 0.3, delayMs: 20, jitterMs: 10, duplicates: 0.1 }, 0)
@@ -27,7 +27,7 @@ describe('the conditions of a network', () => {
       })
     }
     const anyNoise = fc.array(fc.tuple(anyMember, anyMember), { maxLength: 5 })
-    fc.assert(fc.property(anyNoise, (noise) => assert.deepEqual(fates(noise), fates([]))))
+    await fc.assert(fc.property(anyNoise, (noise) => assert.deepEqual(fates(noise), fates([]))))
   })
 
   test('use a different random sequence for each pair and each seed', () => {
@@ -53,12 +53,12 @@ describe('the conditions of a network', () => {
     assert.equal(connected(network).length, 12)
   })
 
-  test('leave nothing behind when all have ended', () => {
+  test('leave nothing behind when all have ended', async () => {
     const anyConditions: fc.Arbitrary<Conditions> = fc.record(
       { from: anyMember, loss: fc.double({ min: 0, max: 1, noNaN: true }), delayMs: fc.nat() },
       { requiredKeys: [] },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyConditions), (several) => {
         const network = new NetworkConditions<string>(1)
         for (const id of several.map((one) => network.begin(one, 0))) network.end(id, 0)

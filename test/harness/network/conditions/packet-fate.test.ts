@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { seededRandom } from '../../../../agent/runtime/random.ts'
 import {
   type LinkConditions,
@@ -71,9 +71,9 @@ describe('a link', () => {
     }
   })
 
-  test('loses and duplicates the configured shares', () => {
+  test('loses and duplicates the configured shares', async () => {
     const count = 20_000
-    fc.assert(
+    await fc.assert(
       fc.property(anySeed, share, share, (seed, loss, duplicates) => {
         const gapsMs = Array.from({ length: count }, () => 1)
         const sent = sendAll({ loss, duplicates }, { seed, gapsMs })
@@ -89,16 +89,16 @@ describe('a link', () => {
     )
   })
 
-  test('that is cut drops everything, whatever the other conditions', () => {
-    fc.assert(
+  test('that is cut drops everything, whatever the other conditions', async () => {
+    await fc.assert(
       fc.property(anyConditions, anyGaps, (conditions, gapsMs) => {
         assert.deepEqual(arrivalsOf(sendAll({ ...conditions, cut: true }, { gapsMs })), [])
       }),
     )
   })
 
-  test('keeps the order of packets unless it is asked not to', () => {
-    fc.assert(
+  test('keeps the order of packets unless it is asked not to', async () => {
+    await fc.assert(
       fc.property(anySeed, anyConditions, anyGaps, (seed, conditions, gapsMs) => {
         const sent = sendAll({ ...conditions, cut: false, reordering: 0 }, { seed, gapsMs })
         const arrivals = arrivalsOf(sent)
@@ -120,8 +120,8 @@ describe('a link', () => {
     )
   })
 
-  test('delays each packet by the configured delay, within the jitter', () => {
-    fc.assert(
+  test('delays each packet by the configured delay, within the jitter', async () => {
+    await fc.assert(
       fc.property(anySeed, time, time, (seed, delayMs, jitterMs) => {
         // So far apart that none waits for the one before it.
         const gapsMs = Array.from({ length: 50 }, () => 5000)
@@ -134,8 +134,8 @@ describe('a link', () => {
     )
   })
 
-  test('carries no more than its rate, and loses what would wait too long', () => {
-    fc.assert(
+  test('carries no more than its rate, and loses what would wait too long', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1000, max: 1e6 }), anyGaps, (bytesPerSecond, gapsMs) => {
         const sizeBytes = 500
         const sent = sendAll(
@@ -156,8 +156,8 @@ describe('a link', () => {
     )
   })
 
-  test('gives the n-th packet the same fate, regardless of earlier conditions', () => {
-    fc.assert(
+  test('gives the n-th packet the same fate, regardless of earlier conditions', async () => {
+    await fc.assert(
       fc.property(anySeed, anyConditions, anyConditions, (seed, before, after) => {
         const lossesAfter = (first: LinkConditions) => {
           let conditions = first

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { DamageLog } from '../../../../harness/network/damage/damage-log.ts'
 import {
   damagePacket,
@@ -19,14 +19,14 @@ function packetOf(protocol: number, payload: Uint8Array): Buffer {
   return Buffer.concat([headers, payload])
 }
 
-test('any payload is changed within the MTU, repeatably, and a shorter segment ends its stream', () => {
+test('any payload is changed within the MTU, repeatably, and a shorter segment ends its stream', async () => {
   const payloads = fc
     .tuple(
       fc.constantFrom(...STARTS),
       fc.uint8Array({ minLength: 1, maxLength: 1448, size: 'max' }),
     )
     .map(([start, rest]) => Buffer.concat([Buffer.from(start, 'hex'), rest]))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(TCP, UDP), payloads, fc.nat(), (protocol, payload, seed) => {
       const packet = packetOf(protocol, payload)
       const { packet: damaged, seed: applied } =

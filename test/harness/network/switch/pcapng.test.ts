@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   interfaceBlock,
   PACKET_OVERHEAD_BYTES,
@@ -12,7 +12,7 @@ import {
 /** The blocks of a file by type and body, as any reader walks through them. */
 function blocksOf(file: Buffer): { readonly type: number; readonly body: Buffer }[] {
   const blocks = []
-  for (let at = 0; at < file.length; ) {
+  for (let at = 0; at < file.length;) {
     const length = file.readUInt32LE(at + 4)
     assert.equal(length % 4, 0)
     assert.equal(file.readUInt32LE(at + length - 4), length, 'the length stands at both ends')
@@ -38,7 +38,7 @@ test('a file has a section, an interface per member, packets, and counts of omit
   assert.equal(blocks[2]?.body.readBigUInt64LE(16), 7n)
 })
 
-test('a packet is stored whole, with its time to the nanosecond and its comment', () => {
+test('a packet is stored whole, with its time to the nanosecond and its comment', async () => {
   const anyPacket = fc.record({
     bytes: fc.uint8Array({ minLength: 1, maxLength: 1500 }),
     sentS: fc.integer({ min: 0, max: 2 ** 32 - 1 }),
@@ -46,7 +46,7 @@ test('a packet is stored whole, with its time to the nanosecond and its comment'
     comment: fc.stringMatching(/^[ -~]{0,80}$/),
     start: fc.nat({ max: 9 }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(anyPacket, ({ bytes, sentS, sentNs, comment, start }) => {
       const memory = Buffer.concat([Buffer.alloc(start, 1), bytes])
       // The buffer's previous content must not leak into the padding.

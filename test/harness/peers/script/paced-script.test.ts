@@ -24,7 +24,7 @@ function started(dialect = {}) {
   /** Acks each ping, the first `busyAcks` of them with a broadcast. Returns the broadcasts of each ping. */
   const answer = (effects, busyAcks = 0) => {
     const pings = []
-    for (let ping = effects.at(-1); ping !== undefined; ) {
+    for (let ping = effects.at(-1); ping !== undefined;) {
       const broadcasts = pings.push(ping.message.broadcasts) <= busyAcks ? [{ key: '' }] : []
       ;[ping] = send({ kind: 'ack', sequence: ping.message.sequence, broadcasts })
     }

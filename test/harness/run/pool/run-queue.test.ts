@@ -44,7 +44,7 @@ test('a calm pool remembers the delays of earlier random runs for a while', (t) 
     monitor.pressure = 0
     enter()
     const startedMs = nowMs
-    for (enter(); queue.running < 3 && nowMs < startedMs + 60_000; ) advance(100)
+    for (enter(); queue.running < 3 && nowMs < startedMs + 60_000;) advance(100)
     return nowMs - startedMs
   }
   const [calm, delayed] = [gapMsAfter(0), gapMsAfter(0.6)]

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ATTRIBUTES, SPAN_NAMES } from '../../../../agent/telemetry/attributes.ts'
 import type { SlowCycle } from '../../../../analysis/records/run-record.ts'
 import type { OtlpSpan } from '../../../../harness/cluster/telemetry/otlp.ts'
@@ -89,10 +89,10 @@ test('without cycles no capture is read', async () => {
   assert.deepEqual(await withSpans([], '/there/is/no/such/file', () => 0), [])
 })
 
-test('a time in the record converts back to the exact nanosecond', () => {
+test('a time in the record converts back to the exact nanosecond', async () => {
   const measurement = newMeasurement()
   measurement.begin(BEGAN_NS)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 2 ** 50 }), (ns) => {
       assert.equal(measurement.nanosecondAt(measurement.secondsAt(BEGAN_NS + ns)), BEGAN_NS + ns)
     }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { AgentEvent } from '../../../../agent/contract.ts'
 import type { ProbeCounts } from '../../../../analysis/records/run-record.ts'
 import type { Measurement } from '../../../../harness/run/record/measurement.ts'
@@ -225,13 +225,13 @@ test('live percentiles cover the measurement, and are shown once there are enoug
   assert.ok(Math.abs((answered(400).cycles.liveRttMs(99) ?? 0) - 99) < 0.2)
 })
 
-test('the counts balance for any cycles and any order of reports', () => {
+test('the counts balance for any cycles and any order of reports', async () => {
   const cycle = fc.record({
     intendedS: fc.double({ min: 5, max: 25, noNaN: true }),
     rttS: fc.option(fc.double({ min: 0.0001, max: 3, noNaN: true }), { nil: undefined }),
     isTold: fc.boolean(),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(cycle, { maxLength: 60 }), fc.nat(20), (cycles, skipped) => {
       const sorted = cycles.toSorted((a, b) => a.intendedS - b.intendedS)
       const rows = sorted.map(({ intendedS, rttS, isTold }, index) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { AgentEvent } from '../../../../agent/contract.ts'
 import { SegmentJoin } from '../../../../harness/run/record/segment-join.ts'
 import { A, B } from '../../../support/measured-agents.ts'
@@ -135,30 +135,26 @@ test('halves that arrive far apart are joined, and unmatched ones are eventually
   assert.equal(join.cycles.length, (many - 50_000) / 2)
 })
 
-test('exactly the cycles with a reported answer are split, in order of arrival', () => {
+test('exactly the cycles with a reported answer are split, in order of arrival', async () => {
   const cycle = fc.record({
     prober: fc.constantFrom(A, B, C),
     target: fc.constantFrom(A, B, C),
     sequence: fc.nat(3),
     isTold: fc.boolean(),
   })
-  fc.assert(
-    fc.property(
-      fc.array(cycle, { maxLength: 50 }),
-      fc.infiniteStream(fc.boolean()),
-      (drawn, coin) => {
-        const cycles = drawn.map((of, index) => ({ ...of, sentNs: 1e9 + index * 1e6 }))
-        const join = new Joined()
-        const later: Answers[] = []
-        cycles.forEach((of, row) => {
-          if (of.isTold && coin.next().value) join.takeAnswers(answers(of), all)
-          else if (of.isTold) later.push(answers(of))
-          ack(join, row, of)
-        })
-        for (const event of later.toReversed()) join.takeAnswers(event, all)
-        const told = [...cycles.keys()].filter((row) => cycles[row]?.isTold)
-        assert.deepEqual(join.cycles, told)
-      },
-    ),
+  await fc.assert(
+    fc.property(fc.array(cycle, { maxLength: 50 }), fc.iterator(fc.boolean()), (drawn, coin) => {
+      const cycles = drawn.map((of, index) => ({ ...of, sentNs: 1e9 + index * 1e6 }))
+      const join = new Joined()
+      const later: Answers[] = []
+      cycles.forEach((of, row) => {
+        if (of.isTold && coin.next().value) join.takeAnswers(answers(of), all)
+        else if (of.isTold) later.push(answers(of))
+        ack(join, row, of)
+      })
+      for (const event of later.toReversed()) join.takeAnswers(event, all)
+      const told = [...cycles.keys()].filter((row) => cycles[row]?.isTold)
+      assert.deepEqual(join.cycles, told)
+    }),
   )
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { BpftraceParser } from '../../../../../analysis/syscalls/readers/bpftrace/bpftrace-parser.ts'
 import type { ParseOutcome } from '../../../../../analysis/syscalls/readers/syscall.ts'
 import { CollectedCalls } from '../../../../support/collected-calls.ts'
@@ -139,7 +139,7 @@ describe('a capture of bpftrace', () => {
     )
   })
 
-  test('accounts for every line, for any input and chunk size', () => {
+  test('accounts for every line, for any input and chunk size', async () => {
     const bits = fc.constantFrom(
       '@even[12, 12, 3, 1, 2, 0, 4]: 1\n',
       `@odd_data[12, 13, 299, 10, 20, 1, 30, 0, 9, ${PEER}, ${PING}]: 1\n`,
@@ -151,7 +151,7 @@ describe('a capture of bpftrace', () => {
       '\r\n',
     )
     const piece = fc.oneof(bits, fc.string({ unit: 'binary' }), fc.string({ maxLength: 5 }))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece), fc.integer({ min: 1, max: 50 }), (pieces, step) => {
         const bytes = Buffer.from(HEADER + pieces.join(''))
         const whole = parse(bytes.toString())

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { isIPv6 } from 'node:net'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { addressFromBytes } from '../../../../../agent/wire/address.ts'
 import { readMessage } from '../../../../../analysis/syscalls/readers/bpftrace/recorded-call.ts'
 
@@ -22,19 +22,19 @@ function peerOf(family: number, port: number, address: readonly number[]): strin
   return message.peer
 }
 
-test('the peer of a datagram is formatted like the addresses that the agent prints', () => {
+test('the peer of a datagram is formatted like the addresses that the agent prints', async () => {
   const u16 = fc.integer({ min: 0, max: 0xffff })
   const bytes = (count: number) =>
     fc.array(fc.oneof(fc.constant(0), fc.integer({ min: 0, max: 255 })), {
       minLength: count,
       maxLength: count,
     })
-  fc.assert(
+  await fc.assert(
     fc.property(u16, bytes(4), (port, address) => {
       assert.equal(peerOf(2, port, address), `${address.join('.')}:${port}`)
     }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(u16, bytes(16), (port, address) => {
       const peer = peerOf(10, port, address)
       assert.ok(isIPv6(peer.slice(1, peer.lastIndexOf(']'))))

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { PerfTraceParser } from '../../../../../analysis/syscalls/readers/perf-trace/perf-trace-parser.ts'
 import type { ParseOutcome } from '../../../../../analysis/syscalls/readers/syscall.ts'
 import { CollectedCalls } from '../../../../support/collected-calls.ts'
@@ -97,13 +97,13 @@ describe('the output of perf trace', () => {
     assert.equal(outcome.unfinished, 1)
   })
 
-  test('accounts for every line, for any input and chunk size', () => {
+  test('accounts for every line, for any input and chunk size', async () => {
     const lines = fc.constantFrom(...REAL.split('\n').map((line) => `${line}\n`))
     const cut = lines.chain((line) =>
       fc.integer({ min: 0, max: line.length }).map((at) => line.slice(at)),
     )
     const piece = fc.oneof(lines, cut, fc.string({ unit: 'binary' }))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece), fc.integer({ min: 1, max: 80 }), (pieces, step) => {
         const bytes = Buffer.from(pieces.join(''))
         const whole = parse(bytes.toString())

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { describe, test } from 'node:test'
 import { gunzipSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { seededRandom } from '../../../../../agent/runtime/random.ts'
 import { StraceParser } from '../../../../../analysis/syscalls/readers/strace/strace-parser.ts'
 import type { LineCounts } from '../../../../../analysis/syscalls/readers/syscall.ts'
@@ -271,9 +271,9 @@ describe('for arbitrary input,', () => {
     .tuple(line, fc.nat(300), fc.nat(20), junk)
     .map(([text, at, cut, put]) => text.slice(0, at) + put.slice(0, cut) + text.slice(at + cut))
 
-  test('lines in any order are all counted, in pieces of any size', () => {
+  test('lines in any order are all counted, in pieces of any size', async () => {
     const capture = fc.array(fc.oneof(line, mutated, junk), { maxLength: 30 })
-    fc.assert(
+    await fc.assert(
       fc.property(capture, fc.integer({ min: 1, max: 500 }), (some, pieceBytes) => {
         const bytes = Buffer.from(some.join('\n'), 'latin1')
         const whole = parseStrace(bytes)

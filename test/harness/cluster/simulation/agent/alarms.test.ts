@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Alarms } from '../../../../../harness/cluster/simulation/agent/alarms.ts'
 
 const anyTime = fc.oneof(fc.nat(20), fc.constant(Number.POSITIVE_INFINITY))
 const anyStep = fc.oneof(fc.tuple(fc.nat(150), anyTime), fc.constant('take' as const))
 
-test("alarms fire in order of time, and setting a member's alarm replaces its earlier one", () => {
-  fc.assert(
+test("alarms fire in order of time, and setting a member's alarm replaces its earlier one", async () => {
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 300 }), (steps) => {
       const alarms = new Alarms()
       const times = new Map<number, number>()
