@@ -9,7 +9,7 @@ export const DIST = join(ROOT, 'dist')
 /** Each file is compiled without reading its imports, so the time depends only on the number of files. */
 const ISOLATED = { noResolve: true, declaration: false, types: [] }
 
-/** Source maps serve profiles. This code never runs inside a member, and its maps would take more room than the bundles do. */
+/** Source maps serve profiles. This code never runs inside a member, so the package is spared its maps and comments. */
 const NEVER_PROFILED =
   /^(?:analysis\/|harness\/(?!cli\/|cluster\/|cost\/agent\/|machine\/|peers\/))/
 
@@ -18,7 +18,12 @@ export const compiledName = (source: string): string => source.replace(/\.ts$/, 
 /** `sources` are relative to the root. */
 export function compile(sources: readonly string[], out: string): void {
   for (const [sourceMap, files] of Map.groupBy(sources, (path) => !NEVER_PROFILED.test(path))) {
-    runCompiler(files, out, { ...ISOLATED, sourceMap, inlineSources: sourceMap })
+    runCompiler(files, out, {
+      ...ISOLATED,
+      sourceMap,
+      inlineSources: sourceMap,
+      removeComments: !sourceMap,
+    })
   }
 }
 

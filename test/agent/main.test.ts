@@ -281,7 +281,7 @@ test('an agent process with invalid arguments prints one line and exits with 2',
 /** Checks the order of the arrival times that ffi measures: in the kernel, thread awake, then read by the agent. */
 function assertArrival(span: ReceivedSpan, notBefore: string, transport: 'dgram' | 'ffi'): void {
   if (transport === 'dgram') {
-    assert.deepEqual(span.events, [])
+    assert.deepEqual(span.events ?? [], [])
     return
   }
   assert.deepEqual(

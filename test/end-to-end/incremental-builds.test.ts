@@ -5,6 +5,7 @@ import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { after, describe, type TestContext, test } from 'node:test'
 import { beginCommand } from '../../harness/building/checkout/command-scope.ts'
+import { targetsBuiltSince } from '../../harness/building/checkout/side-view.ts'
 import { projectBuild } from '../../harness/building/project/project-build.ts'
 import { settledRecipe } from '../../harness/cluster/recipe/recipe.ts'
 import { run } from '../../harness/library/api.ts'
@@ -27,7 +28,7 @@ after(() => tuning[Symbol.asyncDispose]())
 
 describe('a Cargo project', { skip: findProgram('cargo') === undefined && 'needs cargo' }, () => {
   const manifest = (name: string): string =>
-    `[package]\nname = "${name}"\nversion = "0.1.0"\nedition = "2021"\n`
+    `[package]\nname = "${name}"\nversion = "0.1.0"\nedition = "2024"\n`
   const dependency = (value: number): Files => ({
     'Cargo.toml': manifest('far'),
     'src/lib.rs': `pub fn value() -> u8 { if cfg!(flagged) { 9 } else { ${value} } }`,
@@ -76,7 +77,7 @@ describe('a Cargo project', { skip: findProgram('cargo') === undefined && 'needs
     commit(far, {
       'src/lib.rs': 'pub fn value() -> &\'static str { env!("VALUE") }',
       'build.rs': `fn main() {
-        let file = std::path::Path::new(&std::env::var("OUT_DIR").unwrap()).join("../../../../../value");
+        let file = std::path::Path::new(&std::env::var("OUT_DIR").unwrap()).join("../../../../../../value");
         println!("cargo:rerun-if-changed={}", file.display());
         println!("cargo:rustc-env=VALUE={}", std::fs::read_to_string(file).unwrap());
       }`,
@@ -84,6 +85,13 @@ describe('a Cargo project', { skip: findProgram('cargo') === undefined && 'needs
     commit(root, { value: '1' })
     write(root, { value: '2' })
     assert.deepEqual(outcomes(await pair()), ['a1 compiled', 'a2 compiled'])
+  })
+
+  test('shows that its author has compiled a library, although no program was linked', async (t) => {
+    const { root } = await crate(t)
+    sh(root, 'cargo check -q')
+    assert.deepEqual(await targetsBuiltSince(0, root, ['target']), ['target'])
+    assert.deepEqual(await targetsBuiltSince(Date.now() + 1000, root, ['target']), [])
   })
 })
 

@@ -20,6 +20,8 @@ async function bring(root: string, path: string): Promise<void> {
   for (const file of libraries) {
     mkdirSync(join(root, dirname(file)), { recursive: true })
     copyFileSync(file, join(root, file))
+    // That host has no ld.so.conf, which may be how the library was found here.
+    copyFileSync(file, join(root, 'lib', basename(file)))
   }
 }
 
@@ -28,7 +30,7 @@ test('the single-file build runs on a host without Node', {
 }, async () => {
   await using folder = await temporaryFolder()
   const root = join(folder.path, 'root')
-  for (const name of ['bin', 'tmp', 'proc']) mkdirSync(join(root, name), { recursive: true })
+  for (const name of ['bin', 'lib', 'tmp', 'proc']) mkdirSync(join(root, name), { recursive: true })
   const made = await runCommand(MAKE, [join(root, 'swimbench')], { timeoutMs: TIMEOUT_MS })
   assert.equal(made.exit.code, 0, made.stderr)
   for (const name of PROGRAMS) {

@@ -16,7 +16,7 @@ const BUDGET_S: Readonly<Record<BudgetedStage, number>> = {
   smoke: 290,
   alone: 95,
 }
-const REFERENCE_BUILD_S = 15
+const REFERENCE_BUILD_S = 11
 /** Every file above this is named, and at least the `NAMED_MIN` costliest ones. */
 const COSTLY_FILE_S = 60
 const NAMED_MIN = 10

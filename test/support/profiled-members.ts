@@ -25,7 +25,7 @@ export const PROFILED_MEMBERS = {
   },
   rust: {
     build: ['rustc', '-O', '-o', 'member', `${SOURCES}member.rs`],
-    planted: '<member::Packet<T> as member::Digest>::planted_checksum',
+    planted: '<member::Packet<u8> as member::Digest>::planted_checksum',
     callers: ['member::main', 'member::handle_packet'],
   },
   go: {

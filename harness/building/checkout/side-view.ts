@@ -155,8 +155,10 @@ export async function targetsBuiltSince(
   targets: readonly string[],
 ): Promise<string[]> {
   const { globSync } = await import('tinyglobby')
+  // Cargo 1.100 has each crate's file below `build`. Earlier versions have them in `deps`.
+  const patterns = ['{*,*/*}/*.d', '{*,*/*}/build/*/*/out/*.d']
   return targets.filter((target) =>
-    globSync('{*,*/*}/*.d', { cwd: join(repository, target), absolute: true }).some(
+    globSync(patterns, { cwd: join(repository, target), absolute: true }).some(
       (path) => unlessGone(0, () => statSync(path).mtimeMs) >= sinceMs,
     ),
   )

@@ -22,7 +22,8 @@ import { haveSameAgent } from './same-agent.ts'
 import type { Builds } from './side.ts'
 
 /** Compilers write these for the linker or for their own next run. No member loads them. */
-const INTERMEDIATE = /\.(?:[oad]|rlib|rmeta)$|(?:^|\/)(?:CMakeFiles|\.fingerprint|incremental)\//
+const INTERMEDIATE =
+  /\.(?:[oad]|rlib|rmeta)$|(?:^|\/)(?:CMakeFiles|(?:\.|[\da-f]{16}\/)fingerprint|incremental)\//
 
 /** False if that cannot be shown. The sides are then measured. */
 export async function areIdentical(builds: Builds): Promise<boolean> {

@@ -31,6 +31,8 @@ const LAYOUTS: ReadonlyMap<number, Layout> = new Map([
 /** Where a function's entry has its tables of files and lines, and the index of its first file. */
 const ENTRY = { files: 20, lines: 24, unit: 32 }
 const TEXT_WORD = 22
+/** Go 1.27 moved the base address of the per-function data to this word, and kept the magic number. */
+const MOVED_DATA_WORD = 43
 const INLINE_INDEX_TABLE = 2
 const INLINE_TREE_DATA = 3
 const NO_DATA = 0xffffffff
@@ -94,7 +96,11 @@ export class GoTable {
       at < 0
         ? word(table, 24) || (elf.sections.get('.text')?.address ?? 0)
         : word(data, at + 8 * TEXT_WORD)
-    this.#functionData = at < 0 ? undefined : word(data, at + 8 * layout.functionDataWord)
+    if (at < 0) return
+    // In that version the data is part of the table. Earlier ones have a length in that word.
+    const moved = word(data, at + 8 * MOVED_DATA_WORD)
+    const hasMoved = moved > address && moved < address + table.length
+    this.#functionData = hasMoved ? moved : word(data, at + 8 * layout.functionDataWord)
   }
 
   /** The address of a function's first instruction. */

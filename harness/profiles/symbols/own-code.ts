@@ -129,10 +129,15 @@ export function rustRule(strings: string, symbols = ''): OriginRule {
   }
 }
 
-/** The crates that have one of these modules. A mangled path is `_ZN`, and then each part after its length. */
+/**
+ * The crates that have one of these modules. In a mangled path, each part follows its length. The crate comes after `_ZN`, or in the
+ * v0 scheme after `Cs` and its hash.
+ */
 function cratesWithModules(symbols: string, modules: ReadonlySet<string | undefined>): Set<string> {
   const crates = new Set<string>()
-  for (const [, length, path = ''] of symbols.matchAll(/_ZN(\d{1,2})(\w{1,200})/g)) {
+  for (const [, length, path = ''] of symbols.matchAll(
+    /(?:_ZN|Cs[^\W_]{1,11}_)(\d{1,2})(?=(\w{1,200}))/g,
+  )) {
     const crate = path.slice(0, Number(length))
     const [, nextLength, rest = ''] = /^(\d+)(\w+)/.exec(path.slice(crate.length)) ?? []
     const module = rest.slice(0, Number(nextLength))

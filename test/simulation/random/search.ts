@@ -6,6 +6,8 @@ import { randomScenario } from './scenario.ts'
 
 /** Shrinking needs a limit: a scenario of several minutes has tens of thousands of smaller variants that also fail. */
 const SHRINKING_MS = 120_000
+/** The longest delay that a timer takes. */
+const SEARCH_MS_MAX = 2 ** 31 - 1
 
 export type Search = {
   readonly seeds: number
@@ -25,7 +27,7 @@ export async function search({ seeds, durationMs, members, seed }: Search): Prom
     const happened = await perform(scenario)
     for (const what of Object.keys(seen) as (keyof typeof seen)[]) seen[what] += happened[what]
   })
-  const found = await runDetails(property, Number.POSITIVE_INFINITY, {
+  const found = await runDetails(property, SEARCH_MS_MAX, {
     numRuns: seeds,
     seed,
     endOnFailure: true,

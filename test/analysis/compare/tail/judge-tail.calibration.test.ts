@@ -29,8 +29,8 @@ const isOpen = (tail, pairs) =>
   tail.verdict !== 'regression' && (tail.looksWorse || mayHideRise(pairs))
 
 for (const [name, pin] of [
-  ['idle', '1fb2c075'],
-  ['busy', '87514576'],
+  ['idle', 'e1d253e9'],
+  ['busy', 'd2889695'],
   ['bursty', '85e97a71'],
 ]) {
   test(`${name}: at most 1.5 % of no-ops claim a change, and 8 % look worse at first`, () =>
@@ -49,7 +49,7 @@ for (const [name, pin] of [
 }
 
 for (const [name, machine, foundMin, pin] of [
-  ['idle', MACHINES.idle, 0.98, '2a73beef'],
+  ['idle', MACHINES.idle, 0.98, '5e261ab2'],
   ['busy', MACHINES.busy, 0.95, 'a25f45ce'],
   ['collecting garbage', { noise: 0.06, spread: 1.2 }, 0.8, '266533ae'],
 ]) {

@@ -35,6 +35,8 @@ test('a crate without a path has no known owner if another crate has the modules
   const others = '_ZN8waker_fn15Helper$LT$F$GT$4wake17h55E\0_ZN6server4main17h01E\0'
   assert.deepEqual(originsWith(`${others}_ZN4swim6gossip3run17h02E`), [undefined, 'own', 'own'])
   assert.equal(originsWith(others)[1], 'own')
+  const v0 = '_RNvCs7Gw1_6server4main\0_RNvNtCsbO0DaTZ5sRB_4swim6gossip3run'
+  assert.deepEqual(originsWith(v0), [undefined, 'own', 'own'])
 })
 
 test("Go's main module is own code, and a module with a longer name is not", () => {
