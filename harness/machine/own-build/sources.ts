@@ -13,7 +13,7 @@ export const SOURCES_FILE = 'sources.json'
 export const REBUILT = 'dist/rebuilt'
 /** Small libraries that the build bundles, also into the bundles of commands, so that they add no files to load. */
 export const SMALL_LIBRARIES =
-  /^(?:@exodus\/bytes|damerau-levenshtein|fast-wrap-ansi|ipaddr\.js|shlex|strip-ansi|unbash)(?:\/|$)/
+  /^(?:@exodus\/bytes|damerau-levenshtein|diff|fast-wrap-ansi|ipaddr\.js|shlex|strip-ansi|unbash)(?:\/|$)/
 
 const FOLDERS = ['agent', 'analysis', 'harness', 'packaging']
 const FILES = ['package.json', 'package-lock.json', 'tsconfig.json']
