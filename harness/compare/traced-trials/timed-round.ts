@@ -6,6 +6,7 @@ import { estimateMean } from '../../../analysis/statistics/student-t.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 import type { Context, Plan } from '../../measurements/experiment/engine.ts'
 import { SIDES } from '../../measurements/side-names.ts'
+import { hasNodeOptions } from '../../profiles/perf/perf.ts'
 import { runtimeOf } from '../../profiles/process-runtime.ts'
 import type { StartedMembers } from '../../run/run-options.ts'
 import type { BlockTrial } from '../blocks/block-trials.ts'
@@ -81,8 +82,11 @@ export async function traceRound(
   }
 }
 
-/** The round trips are traced if the median will probably be a regression. */
-function questionOf(all: readonly Lent[], watch: RoundWatch): Question {
+/**
+ * The round trips are traced if the median will probably be a regression. For Node.js that is left to an untimed round, because
+ * timed members inline a function that has become hot, and its caller would be named.
+ */
+function questionOf(all: readonly Lent[], watch: RoundWatch): Question | undefined {
   const seen = all.map((lent) => ({ ...watch.take(lent), cores: lent.meter.cores ?? 0 }))
   const [base, candidate] = SIDES.map((side) => seen.filter((run) => run.side === side))
   const baseS = base?.flatMap(({ medianS }) => medianS ?? []) ?? []
@@ -93,6 +97,8 @@ function questionOf(all: readonly Lent[], watch: RoundWatch): Question {
       ? estimate > LARGE_CHANGE.bound
       : estimate > Math.log1p(MARGINS.usual) && (interval?.[0] ?? 0) > 0
   if (!isSlower || !base || !candidate?.length || baseS.length === 0) return {}
+  const pids = all.flatMap(({ window }) => window.members.cluster.pids.flatMap(pidsOfTree))
+  if (pids.some(hasNodeOptions)) return undefined
   const delayS = mean(baseS) * Math.expm1(estimate)
   const addedCores =
     mean(candidate.map(({ cores }) => cores)) - mean(base.map(({ cores }) => cores))

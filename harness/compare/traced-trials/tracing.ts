@@ -90,11 +90,14 @@ export class Tracing implements Disposable {
     }
   }
 
-  /** Resolves when the cluster is no longer needed. Those of one rendezvous share the tools, because perf's buffers are limited. */
+  /**
+   * Resolves when the cluster is no longer needed. Those of one rendezvous share the tools, because perf's buffers are limited.
+   * If `ask` returns no question, they are not read.
+   */
   async read(
     lent: Lent,
     partner: Partner | undefined,
-    ask: (all: readonly Lent[]) => Question,
+    ask: (all: readonly Lent[]) => Question | undefined,
   ): Promise<void> {
     const group = getOrInsert(this.#groups, partner?.neighbourhood ?? lent, () => ({ lent: [] }))
     group.lent.push(lent)
@@ -149,7 +152,8 @@ export class Tracing implements Disposable {
   }
 
   /** A tool that fails or hangs costs only the explanation. */
-  async #readGroup(group: readonly Lent[], question: Question): Promise<void> {
+  async #readGroup(group: readonly Lent[], question: Question | undefined): Promise<void> {
+    if (question === undefined) return
     const startedAtMs = performance.now()
     const stopped = AbortSignal.any(group.map(({ window }) => window.signal))
     const signal = AbortSignal.any([stopped, AbortSignal.timeout(READING_MS.max)])

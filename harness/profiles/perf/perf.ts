@@ -14,7 +14,7 @@ import { perfSeesKernel } from '../../machine/doctor/perf-access.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
-import { executableOf, readText } from '../../machine/process-info.ts'
+import { executableOf, readCommandLine, readText } from '../../machine/process-info.ts'
 import { isUnconfinedRoot } from '../../machine/rights/restrictions.ts'
 import { remedyIfLacking, rootAdvice } from '../../machine/rights/this-process.ts'
 import {
@@ -48,6 +48,11 @@ const CAPTURE = 'perf.data'
 const RECORDERS = 4
 /** These make V8 write the address of each function to a perf map, including interpreted functions. */
 const NAMES_OPTIONS = ['--perf-basic-prof', '--interpreted-frames-native-stack'] as const
+
+/** Whether this is a Node.js process that was started for perf. One behind a script gets no options. */
+export function hasNodeOptions(pid: number): boolean {
+  return readCommandLine(pid).includes(NAMES_OPTIONS[0])
+}
 
 export const perf: Backend = {
   name: 'perf',
