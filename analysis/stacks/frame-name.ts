@@ -43,10 +43,13 @@ export type NamedFrame = {
   readonly tier: Tier | undefined
 }
 
-/** Parses `JS:+'#turn file:///srv/agent/transport/linux/native-loop.ts:128:8`. Returns undefined for other symbols. */
+/**
+ * Parses `JS:+'#turn file:///srv/agent/transport/linux/native-loop.ts:128:8`. An `o` before the tier marks a loop that was
+ * optimized while it ran. Returns undefined for other symbols.
+ */
 export function scriptSymbol(symbol: string): NamedFrame | undefined {
   const tagged =
-    /^(?:JS|LazyCompile|Function|Script|Eval|InterpretedFunction|Callback|RegExp|wasm|Wasm):([~^+*]?)'?(.*)$/s.exec(
+    /^(?:JS|LazyCompile|Function|Script|Eval|InterpretedFunction|Callback|RegExp|wasm|Wasm):(?:o(?=[+*]))?([~^+*]?)'?(.*)$/s.exec(
       symbol,
     )
   if (tagged === null) return undefined

@@ -244,7 +244,7 @@ function parseFrame(text: string): PlainFrame {
 
 /** Restores the `JS:` prefix. JavaScript-only tools drop it but keep the tier mark that follows it. */
 function withJsPrefix(text: string): string {
-  return /^[~^+*]'?(?=[\w#$ (])/.test(text) ? `JS:${text}` : text
+  return /^(?:[~^]|o?[+*])'?(?=[\w#$ (])/.test(text) ? `JS:${text}` : text
 }
 
 function escaped(text: string): string {

@@ -9,8 +9,7 @@ import {
 import { setScheduling } from '../../../agent/transport/linux/schedule.ts'
 import { namesIn, readScheduling, readText } from '../process-info.ts'
 
-/** The compilers of V8 and HotSpot work for milliseconds at a time, and a thread of equal priority could not preempt them. */
-const COMPILER_THREAD = /^(?:V8Worker|C[12] Compiler)/
+const COMPILER_THREAD = /^(?:(?:node-)?V8Worker|C[12] Compiler)/
 /** A new thread or process starts at ordinary priority, so none gets real-time priority without being watched. */
 const flags = SCHED_FLAG_RESET_ON_FORK
 
@@ -18,15 +17,22 @@ export function threadsOf(pid: number): number[] {
   return namesIn(`/proc/${pid}/task`).map(Number)
 }
 
-/** A thread is `kept` as it is if it compiles, if it has a policy of its own, or if it is nicer than we are. */
+/** Whether V8 or HotSpot compiles in this thread. V8's also help to collect garbage. */
+export function isCompilerThread(tid: number): boolean {
+  return COMPILER_THREAD.test(readText(`/proc/${tid}/comm`))
+}
+
+/**
+ * A thread is `kept` as it is if it has a policy of its own, or if it is nicer than we are. So is a compiler, which works for
+ * milliseconds at a time: a thread of equal priority could not preempt it.
+ */
 export function raiseThread(
   pid: number,
   tid: number,
   priority: number,
 ): 'raised' | 'kept' | 'refused' {
   const { policy, nice = 0 } = readScheduling(pid, tid) ?? {}
-  const name = readText(`/proc/${pid}/task/${tid}/comm`)
-  if (policy !== SCHED_OTHER || nice > getPriority() || COMPILER_THREAD.test(name)) return 'kept'
+  if (policy !== SCHED_OTHER || nice > getPriority() || isCompilerThread(tid)) return 'kept'
   if (setScheduling(tid, { policy: SCHED_RR, flags, priority })) return 'raised'
   const hasExited = readScheduling(pid, tid) === undefined
   return hasExited ? 'kept' : 'refused'

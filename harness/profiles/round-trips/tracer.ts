@@ -24,6 +24,7 @@ import { wakePromptly } from '../../machine/bystanders.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import { nowNs } from '../../machine/now-ns.ts'
+import { isCompilerThread } from '../../machine/realtime/threads.ts'
 import { allowance } from '../../machine/rights/this-process.ts'
 import { SwitchRecorder, threadsOf } from '../../machine/switches/switch-recorder.ts'
 import { readTreeSchedules } from '../../machine/thread-times.ts'
@@ -187,7 +188,10 @@ function watchThreads(
 ): () => Map<number, number> {
   const [fromNs, before] = [nowNs(), readTreeSchedules(pids)]
   return () => {
-    const threads = [...readTreeSchedules(pids)].filter(([tid]) => !ignored.has(tid))
+    // Node's inspector makes V8 collect garbage and compile again, which would pass for unseen work of the program.
+    const threads = [...readTreeSchedules(pids)].filter(
+      ([tid]) => !ignored.has(tid) && !isCompilerThread(tid),
+    )
     const shareOf = (tid: number, usedNs: number): number =>
       (usedNs - (before.get(tid)?.usedNs ?? 0)) / (nowNs() - fromNs)
     return new Map(threads.map(([tid, { usedNs }]) => [tid, shareOf(tid, usedNs)]))

@@ -53,6 +53,8 @@ describe('a V8 symbol in perf output', () => {
     ],
     'Function:~emit node:events:489:44': ['emit', 'node:events', 489, 'interpreted'],
     'JS:^get size /srv/my app/x.js:3:1': ['get size', '/srv/my app/x.js', 3, 'baseline'],
+    'JS:o*hot /srv/x.js:1:13': ['hot', '/srv/x.js', 1, 'turbofan'],
+    'JS:open /srv/x.js:1:13': ['open', '/srv/x.js', 1, undefined],
     'JS:~evalled': ['evalled', '', 0, 'interpreted'],
     'Script:~ [eval]:1:1': ['[eval]:1:1', '', 0, 'interpreted'],
     'RegExp:^a b$': ['RegExp: a b$', '', 0, 'baseline'],
