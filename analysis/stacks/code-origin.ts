@@ -28,7 +28,7 @@ const C_RUNTIME =
 const GO_ASSEMBLY =
   /^(?:gogo|gcWriteBarrier|gosave_\w+|callRet|(?:aeshash|cmp|memeq|count|index|indexbyte)body)$/
 const GO_STANDARD = words(
-  'archive bufio bytes cmp compress container context crypto database debug embed encoding errors expvar flag fmt go hash html image index internal io iter log maps math mime net os path plugin reflect regexp runtime slices sort strconv strings structs sync syscall testing text time type unicode unique vendor weak',
+  'archive bufio bytes cmp compress container context crypto database debug embed encoding errors expvar flag fmt go hash html image index internal io iter log maps math mime net os path plugin reflect regexp runtime slices sort strconv strings structs sync syscall testing text time type unicode unique uuid vendor weak',
 )
 /** Top-level Rust crates and C++ namespaces. */
 const STANDARD_NAMESPACES = words('std core alloc hashbrown compiler_builtins __rustc __gnu_cxx')
@@ -96,6 +96,26 @@ function isInStandardNamespace(name: string): boolean {
 export function beforeTypeArguments(name: string): string {
   const at = name.search(/(?<=[\w:])[[<]/)
   return at < 0 ? name : name.slice(0, at)
+}
+
+/** Removes the type arguments that follow a name. Rust's `<Type as Trait>` keeps its own brackets. */
+export function withoutTypeArguments(name: string): string {
+  let result = ''
+  let depth = 0
+  let previous = ''
+  for (const character of name) {
+    const isArrow = previous === '-'
+    if (character === '<' && (depth > 0 || /[\w:]/.test(previous))) depth += 1
+    else if (depth === 0) result += character
+    else if (character === '>' && !isArrow) depth -= 1
+    previous = character
+  }
+  return result.replace(/::(?=::|$)/g, '')
+}
+
+/** Rust's symbols have the type arguments of a function, as in `send::<u8>::{closure#0}`. Other names stay as they are. */
+export function withoutTurbofish(name: string): string {
+  return name.includes('::<') ? withoutTypeArguments(name) : name
 }
 
 /** The import path in a Go function's name: `net/http` for `net/http.(*conn).serve`. */

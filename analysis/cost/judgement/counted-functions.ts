@@ -35,13 +35,19 @@ export const CHANGED_SHARE_MIN = 0.3
 /** A gain and a loss that are this close may be the same code. */
 const MOVED_DIFFERENCE_MAX = 0.1
 
-const ALLOCATORS = /^(?:runtime\.mallocgc|malloc|calloc|realloc|posix_memalign|operator new.*)$/
+/** Go calls a function for the size class directly, if its compiler knows the size. */
+const ALLOCATORS =
+  /^(?:runtime\.mallocgc(?:\w+SC\d+)?|malloc|calloc|realloc|posix_memalign|operator new.*)$/
 
 /** Go's, and the C library's, which Rust calls too. */
 const SLEEPS = /^(?:time\.Sleep|(?:__)?clock_nanosleep(?:@.*)?)$/
 
+/** A call from one of these functions to another is no further call. */
 function callsOf(names: RegExp): Count {
-  return ({ name, callers }) => (names.test(name) ? sum([...callers.values()]) : 0)
+  return ({ name, callers }) =>
+    names.test(name)
+      ? sum([...callers].map(([caller, calls]) => (names.test(caller) ? 0 : calls)))
+      : 0
 }
 
 type Callee = NonNullable<CostFunction['callee']>

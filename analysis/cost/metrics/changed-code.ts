@@ -9,6 +9,7 @@ import {
 } from '../../readers/source-outline.ts'
 import type { ChangedFunction } from '../../records/cost.ts'
 import { getOrInsert } from '../../records/get-or-insert.ts'
+import { withoutTurbofish } from '../../stacks/code-origin.ts'
 import { type CountedFunction, DEPENDENCY_FILE } from '../readers/parse-callgrind.ts'
 import { isErrorPath } from './error-paths.ts'
 import { hunksOf } from './line-diff.ts'
@@ -375,8 +376,8 @@ function normalized(path: string): string {
 
 /** Without its package, type, type arguments and parameters, and the suffixes of closures and of the compiler's copies. */
 export function bareName(name: string): string {
-  const plain = name
-    .replace(/\[.*\]|(?<=\w)\(.*|::<.*>$|::\{\{?closure.*/g, '')
+  const plain = withoutTurbofish(name)
+    .replace(/\[.*\]|(?<=\w)\(.*|::\{\{?closure.*/g, '')
     .replace(/(?:\.(?:func|part|isra|constprop|cold|lto_priv)[\d.]*)+$/, '')
   return /[\w~]+$/.exec(plain)?.[0] ?? name
 }

@@ -21,7 +21,7 @@ const RULES: Readonly<Record<Activity, Rule>> = {
     functions: anyOf(
       /^runtime\.(?:gc(?:BgMarkWorker|Drain|AssistAlloc|Start|Mark)|bgsweep|bgscavenge|sweepone|markroot|scanobject|wbBufFlush|deductSweepCredit|\(\*sweepLocked\)\.sweep|_?GC$)/,
       /^\(garbage collector\)$|^Garbage Collection$|^v8::internal::(?:Heap::(?:Collect|Perform)Garbage|Scavenger|MarkCompact|ConcurrentMarking|Sweeper)/,
-      /^(?:G1(?:ConcurrentMark|ParScan|YoungCollector)|VM_G1|VM_GenCollect|PSScavenge|PSParallelCompact|ZDriver)/,
+      /^(?:G1(?:ConcurrentMark|ParScan|YoungCollector)|VM_(?:G1|GenCollect|Serial|Parallel)|PSScavenge|PSParallelCompact|ZDriver)/,
       /^gc_collect_(?:main|with_callback|region)$|^_PyGC_Collect$/,
     ),
     threads: /^(?:GC Thread|G1 |ZWorker|ZDriver|Shenandoah|\.NET (?:BGC|Server GC))/,
@@ -50,11 +50,11 @@ const RULES: Readonly<Record<Activity, Rule>> = {
   },
   serialization: {
     functions:
-      /^encoding\/(?:json|gob|xml)\.|\/go-msgpack\/|\/ugorji\/go\/|^(?:google\.golang\.org|github\.com\/(?:gogo|golang))\/protobuf\/|^<?(?:serde\w*|bincode|postcard|prost|rmp_serde)::|^com\.(?:fasterxml\.jackson|google\.protobuf)\.|^java\.io\.Object(?:In|Out)putStream\.|^v8::internal::Json(?:Parser|Stringifier)/,
+      /^encoding\/(?:json|gob|xml)[./]|\/go-msgpack\/|\/ugorji\/go\/|^(?:google\.golang\.org|github\.com\/(?:gogo|golang))\/protobuf\/|^<?(?:serde\w*|bincode|postcard|prost|rmp_serde)::|^com\.(?:fasterxml\.jackson|google\.protobuf)\.|^java\.io\.Object(?:In|Out)putStream\.|^v8::internal::Json(?:Parser|Stringifier)/,
   },
   'thread scheduling': {
     functions:
-      /^runtime\.(?:schedule|findRunnable|findrunnable|park_m|sysmon|wakep|goready|ready|futex(?:sleep|wakeup))$|^(?:__(?:x64|arm64|se)_sys_|do_)futex$|^tokio::runtime::.*::(?:un)?park/,
+      /^runtime\.(?:schedule|findRunnable|findrunnable|park_m|sysmon|wakep|goready|ready|futex(?:sleep|wakeup))$|^(?:__(?:x64|arm64|se)_sys_|do_)futex$|^<?tokio::runtime::.*::(?:un)?park/,
   },
   'system calls': {
     functions:

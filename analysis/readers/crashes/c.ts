@@ -1,4 +1,5 @@
 /** C and C++: the sanitizers of GCC and Clang, failed assertions, uncaught exceptions and glibc's aborts. */
+import { withoutTypeArguments } from '../../stacks/code-origin.ts'
 import {
   FRAMES_MAX,
   type Frame,
@@ -6,7 +7,6 @@ import {
   type Reading,
   type ReportReader,
   type Runtime,
-  withoutTypeArguments,
 } from './runtime.ts'
 
 /** A source file or module at the start of a word. */

@@ -11,7 +11,7 @@ import {
 
 const RACE = 'WARNING: DATA RACE'
 const STANDARD_PACKAGE =
-  /^(?:archive|bufio|bytes|cmp|compress|container|context|crypto|database|encoding|errors|expvar|flag|fmt|hash|html|internal|io|iter|log|maps|math|mime|net|os|path|reflect|regexp|runtime|slices|sort|strconv|strings|sync|syscall|testing|text|time|unicode|unique|vendor|weak)(?:\.(?![\w.-]*\/)|\/)/
+  /^(?:archive|bufio|bytes|cmp|compress|container|context|crypto|database|encoding|errors|expvar|flag|fmt|hash|html|internal|io|iter|log|maps|math|mime|net|os|path|reflect|regexp|runtime|slices|sort|strconv|strings|sync|syscall|testing|text|time|unicode|unique|uuid|vendor|weak)(?:\.(?![\w.-]*\/)|\/)/
 const CREATOR = /^created by (\S+)(?: in goroutine \d+)?$/
 const PLACE = /^(\S.*\.\w+:\d+)(?: \+0x[\da-f]+)?(?: fp=.*)?$/
 /** Since Go 1.27, a goroutine's labels follow its status in braces. They can be so long that the line is cut. */

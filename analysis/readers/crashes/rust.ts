@@ -1,4 +1,5 @@
 /** Rust's panics, with or without a backtrace, and its aborts. */
+import { withoutTypeArguments } from '../../stacks/code-origin.ts'
 import {
   FRAMES_MAX,
   type Frame,
@@ -7,7 +8,6 @@ import {
   type Reading,
   type ReportReader,
   type Runtime,
-  withoutTypeArguments,
 } from './runtime.ts'
 
 /** Before Rust 1.73, the message came before the place. A JSON log has both in one line. */

@@ -101,6 +101,7 @@ function filled(word: Word | WordPart, shell: Shell): string {
   }
   if ('script' in word) return pathFrom(commandsOf(word.script, { ...shell }).at(-1)) ?? word.text
   if (word.type === 'SimpleExpansion') return variable(word.text.slice(1)) ?? word.text
+  if (word.type === 'Glob') return word.text
   if ('parts' in word && word.parts) return word.parts.map((part) => filled(part, shell)).join('')
   return 'value' in word ? word.value : word.text
 }

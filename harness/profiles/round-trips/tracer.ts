@@ -188,7 +188,7 @@ function watchThreads(
 ): () => Map<number, number> {
   const [fromNs, before] = [nowNs(), readTreeSchedules(pids)]
   return () => {
-    // Node's inspector makes V8 collect garbage and compile again, which would pass for unseen work of the program.
+    // A profiler makes a runtime compile again or collect garbage, which would pass for unseen work of the program.
     const threads = [...readTreeSchedules(pids)].filter(
       ([tid]) => !ignored.has(tid) && !isCompilerThread(tid),
     )

@@ -1,5 +1,6 @@
 /** Looks up inlined functions and mangled names with binutils, in batches. Both are optional. */
 
+import { withoutTurbofish } from '../../../analysis/stacks/code-origin.ts'
 import { nativeName, objectName } from '../../../analysis/stacks/frame-name.ts'
 import { regroup } from '../../../analysis/stacks/merge-profiles.ts'
 import type { Profile } from '../../../analysis/stacks/profile.ts'
@@ -48,7 +49,9 @@ export function distinctClosure(name: string, position: string, outer: string): 
   if (closure === undefined) return name
   const file = objectName(position.replace(/:[\d?].*$/, ''))
   // Without its path, because the closure may be of another crate than the function.
-  const host = /[\w{}#]+$/.exec(nativeName(outer).replace(/(?:::)?<[^:]*>$|(?:::\{[^:]*\})+$/g, ''))
+  const host = /[\w{}#]+$/.exec(
+    withoutTurbofish(nativeName(outer)).replace(/(?:::)?<[^:]*>$|(?:::\{[^:]*\})+$/g, ''),
+  )
   return `${closure} of ${file}${host ? ` in ${host[0]}` : ''}`
 }
 

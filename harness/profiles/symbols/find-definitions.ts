@@ -4,7 +4,7 @@
  */
 import { readdirSync, statSync } from 'node:fs'
 import { extname, join } from 'node:path'
-import { beforeTypeArguments } from '../../../analysis/stacks/code-origin.ts'
+import { beforeTypeArguments, withoutTurbofish } from '../../../analysis/stacks/code-origin.ts'
 import { readText, unlessGone } from '../../machine/process-info.ts'
 
 /** A result type, the name, and an opening that no semicolon ends. */
@@ -70,7 +70,9 @@ function definitionsOf(
   qualified: string,
   files: readonly { readonly path: string; readonly text: string }[],
 ): Definition[] {
-  const plain = qualified.startsWith('<') ? qualified : beforeTypeArguments(qualified)
+  const plain = qualified.startsWith('<')
+    ? withoutTurbofish(qualified)
+    : beforeTypeArguments(qualified)
   const qualifiers = wordsOf(plain.replace(CLOSURE, '').replace(/\.(?:isra|part|constprop).*/, ''))
   const name = qualifiers.pop()
   if (name === undefined) return []

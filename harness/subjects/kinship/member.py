@@ -20,7 +20,7 @@ from kinship import (
 )
 
 # swimbench flamegraph sets this variable, which Python itself ignores under -E.
-if os.environ.get("PYTHONPERFSUPPORT") == "1" and sys.version_info >= (3, 12):
+if os.environ.get("PYTHONPERFSUPPORT") == "1":
     try:
         sys.activate_stack_trampoline("perf")
     except ValueError:

@@ -69,6 +69,21 @@ test("the runtime's cost is charged to the program's function that calls it more
   ])
 })
 
+test("each allocation in Go's functions for a size class counts once", () => {
+  const sideWith = (calls) =>
+    runs(
+      counted('runtime.mallocgcSmallNoScanSC4', 10, {
+        [`${LIBRARY}.clone`]: calls,
+        'runtime.mallocgc': calls,
+      }),
+      counted('runtime.mallocgc', 10, { [`${LIBRARY}.clone`]: calls }),
+      counted(`${LIBRARY}.clone`, 10),
+    )
+  const sides = { base: sideWith(10), candidate: sideWith(100) }
+  const [{ name, base, candidate }] = countedFunctions(sides, 'allocations', UP)
+  assert.deepEqual([name, base, candidate], [`${LIBRARY}.clone`, 2, 20])
+})
+
 /** `suspect` has lines 1 to 3 and was changed in line 2. `address` has line 4. */
 function sourceOfCommit() {
   const text = (call) => `func suspect() {\n\t${call}\n}\nfunc address() { join() }`

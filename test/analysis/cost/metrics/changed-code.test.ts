@@ -168,6 +168,8 @@ test('a function is not mistaken for a namesake of another type', () => {
     ['a.org/p.list.encode', 'encode', false],
     ['foca::Foca<T,C>::new', 'Foca::new', true],
     ['foca::wire::read', 'read', true],
+    ['n::swim::gossip::<alloc::string::String>::{closure#0}', 'gossip', true],
+    ['<n::Node<[u8; 4]>>::probe::<&[u8]>', 'Node::probe', true],
     ['foca::wire::Reader::read', 'read', false],
     ['<a::B as c::D>::read', 'read', false],
     ['swim::merge(Peer)', 'merge', true],

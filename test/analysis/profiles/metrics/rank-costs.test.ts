@@ -13,6 +13,9 @@ const folded = (text: string): Profile =>
 const CHARGED: Readonly<Record<string, string>> = {
   'main.listen (m);runtime.mallocgc (m);clear_page_[k]': 'main.listen',
   'main.listen (m);runtime.mallocgc (m);runtime.gcAssistAlloc (m)': 'garbage collection',
+  'thread_native_entry (libjvm.so);VM_SerialCollectForAllocation::doit (libjvm.so)':
+    'garbage collection',
+  '<tokio::runtime::driver::Driver>::park (m)': 'thread scheduling',
   'main.ack (m);log.Printf (m);runtime.futexsleep (m)': 'logging',
   'main.ack (m);log.Printf (m);main.slowWriter (m)': 'main.slowWriter',
   [`main.main (m);${LIST}.encode (m);compress/lzw.NewWriter (m)`]: `${LIST}.encode`,

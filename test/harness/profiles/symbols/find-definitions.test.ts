@@ -25,6 +25,7 @@ const PLACES = {
   'save.isra.0': 'member.c:5',
   'example.com/swim.(*Ping).encode.func1': 'node.go:2',
   '<swim::net::Udp as swim::net::Link>::send::{{closure}}': 'src/net.rs:5',
+  '<swim::net::Udp as swim::net::Link>::send::<alloc::string::String>': 'src/net.rs:5',
   'org.swim.Peer.handle': 'src/Peer.java',
   'org.swim.Seed.lambda$handle$0': 'src/Seed.java:2',
   onAck: 'member.mjs:3',
