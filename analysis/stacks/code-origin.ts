@@ -3,7 +3,9 @@
  * path, or a package path that only a standard library can have. Without such evidence the origin stays unknown.
  * Readers that know more, such as the main module of a Go binary, set a frame's layer themselves.
  */
+
 import type { Layer } from '../records/layer-names.ts'
+import { withoutTypeArguments } from '../records/type-arguments.ts'
 
 export type Origin = Extract<Layer, 'own' | 'library' | 'stdlib'>
 
@@ -96,21 +98,6 @@ function isInStandardNamespace(name: string): boolean {
 export function beforeTypeArguments(name: string): string {
   const at = name.search(/(?<=[\w:])[[<]/)
   return at < 0 ? name : name.slice(0, at)
-}
-
-/** Removes the type arguments that follow a name. Rust's `<Type as Trait>` keeps its own brackets. */
-export function withoutTypeArguments(name: string): string {
-  let result = ''
-  let depth = 0
-  let previous = ''
-  for (const character of name) {
-    const isArrow = previous === '-'
-    if (character === '<' && (depth > 0 || /[\w:]/.test(previous))) depth += 1
-    else if (depth === 0) result += character
-    else if (character === '>' && !isArrow) depth -= 1
-    previous = character
-  }
-  return result.replace(/::(?=::|$)/g, '')
 }
 
 /** Rust's symbols have the type arguments of a function, as in `send::<u8>::{closure#0}`. Other names stay as they are. */

@@ -18,7 +18,7 @@ test('the stages of CI have every test file once', () => {
 
 test('the budget is scaled by the build, and names the costliest files', () => {
   const cheap = Array.from({ length: 12 }, (_, index) => `quick 1.5 cheap-${index}`)
-  const log = ['static 30 build', 'static 60 checks', 'real 2960.4 a', 'real 30 b', ...cheap]
+  const log = ['static 22 build', 'static 68 checks', 'real 2960.4 a', 'real 30 b', ...cheap]
   const rows = budgetReport(log.join('\n'))
     .split('\n')
     .map((line) => line.split(/ +/).join(' '))

@@ -1,5 +1,5 @@
 /** C and C++: the sanitizers of GCC and Clang, failed assertions, uncaught exceptions and glibc's aborts. */
-import { withoutTypeArguments } from '../../stacks/code-origin.ts'
+import { withoutTypeArguments } from '../../records/type-arguments.ts'
 import {
   FRAMES_MAX,
   type Frame,

@@ -1,5 +1,5 @@
 /** Rust's panics, with or without a backtrace, and its aborts. */
-import { withoutTypeArguments } from '../../stacks/code-origin.ts'
+import { withoutTypeArguments } from '../../records/type-arguments.ts'
 import {
   FRAMES_MAX,
   type Frame,
