@@ -20,8 +20,8 @@ const SMALL_FOOTPRINT = [
 ]
 /**
  * Maglev alone optimizes the probe path within the warm-up, and compiling synchronously keeps only one job in memory.
- * Without Maglev, RTT is a fifth higher. TurboFan would lower the median
- * RTT by a tenth, but costs 4 to 6 MiB, and its compilations stall the protocol thread for up to 16 ms.
+ * Without Maglev, RTT is a fifth higher. TurboFan would lower the median RTT by a tenth, but costs 4 to 6 MiB,
+ * and its compilations stall the protocol thread for up to 16 ms.
  */
 const MAGLEV_ONLY = ['--no-sparkplug', '--no-turbofan', '--no-concurrent-recompilation']
 /** At high probe rates those flags cost too much CPU time. */

@@ -4,6 +4,7 @@
  * Readers that know more, such as the main module of a Go binary, set a frame's layer themselves.
  */
 
+import { GO_PACKAGES } from '../records/go-packages.ts'
 import type { Layer } from '../records/layer-names.ts'
 import { withoutTypeArguments } from '../records/type-arguments.ts'
 
@@ -29,9 +30,10 @@ const C_RUNTIME =
   /^_(?:_|start$|init$|fini$|exit$|(?:dl|IO|int|nl|itoa|Unwind|cgo|rt0)_)|@plt$|^(?:mem(?:cpy|move|set|cmp|chr)|str(?:len|n?cmp|chr)|[mc]alloc|realloc|c?free|syscall|clone3?|start_thread|clock_gettime|p?poll|epoll_p?wait|send(?:to|msg)|recv(?:from|msg)|pthread_\w+)$/
 const GO_ASSEMBLY =
   /^(?:gogo|gcWriteBarrier|gosave_\w+|callRet|(?:aeshash|cmp|memeq|count|index|indexbyte)body)$/
-const GO_STANDARD = words(
-  'archive bufio bytes cmp compress container context crypto database debug embed encoding errors expvar flag fmt go hash html image index internal io iter log maps math mime net os path plugin reflect regexp runtime slices sort strconv strings structs sync syscall testing text time type unicode unique uuid vendor weak',
-)
+const GO_STANDARD = new Set([
+  ...GO_PACKAGES,
+  ...words('debug embed go image index plugin structs type'),
+])
 /** Top-level Rust crates and C++ namespaces. */
 const STANDARD_NAMESPACES = words('std core alloc hashbrown compiler_builtins __rustc __gnu_cxx')
 const CXX_LIBRARIES = words('boost asio absl folly fmt spdlog google grpc nlohmann')

@@ -70,7 +70,12 @@ async function round<Input>(
   const [numRuns, roundMs] =
     'inputs' in extent ? [extent.inputs, ALL_INPUTS_MS] : [Number.POSITIVE_INFINITY, extent.ms]
   const search = (timeMs: number, options: fc.Parameters<[Input]>) =>
-    runDetails(property, timeMs, { seed, numRuns, ...options })
+    runDetails(property, {
+      seed,
+      numRuns,
+      plugins: [fc.interruptAfterTimeLimit(timeMs)],
+      ...options,
+    })
   const found = await search(roundMs, { endOnFailure: true })
   if (!found.failed) return found.numRuns
   const smaller = await search(SHRINKING_MS, { path: found.counterexamplePath ?? '' })

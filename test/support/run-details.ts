@@ -1,13 +1,12 @@
 import * as fc from 'fast-check'
 
-/** Runs a property for at most `timeMs`, and returns a failure instead of throwing it. */
+/** Runs a property, and returns a failure instead of throwing it. */
 export async function runDetails<Inputs>(
   property: fc.Property<Inputs>,
-  timeMs: number,
   parameters: fc.Parameters<Inputs>,
 ): Promise<fc.RunDetails<Inputs>> {
   const { promise, resolve } = Promise.withResolvers<fc.RunDetails<Inputs>>()
-  const plugins = [fc.interruptAfterTimeLimit(timeMs), () => ({ onAllRunsComplete: resolve })]
+  const plugins = [...(parameters.plugins ?? []), () => ({ onAllRunsComplete: resolve })]
   await fc.assert(property, { ...parameters, plugins, noDefaultPlugins: true })
   return await promise
 }

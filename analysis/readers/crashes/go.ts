@@ -1,4 +1,5 @@
 /** Go's panics, fatal errors and signals, and the reports of its race detector. */
+import { GO_PACKAGES } from '../../records/go-packages.ts'
 import {
   FRAMES_MAX,
   type Frame,
@@ -10,8 +11,7 @@ import {
 } from './runtime.ts'
 
 const RACE = 'WARNING: DATA RACE'
-const STANDARD_PACKAGE =
-  /^(?:archive|bufio|bytes|cmp|compress|container|context|crypto|database|encoding|errors|expvar|flag|fmt|hash|html|internal|io|iter|log|maps|math|mime|net|os|path|reflect|regexp|runtime|slices|sort|strconv|strings|sync|syscall|testing|text|time|unicode|unique|uuid|vendor|weak)(?:\.(?![\w.-]*\/)|\/)/
+const STANDARD_PACKAGE = new RegExp(String.raw`^(?:${GO_PACKAGES.join('|')})(?:\.(?![\w.-]*/)|/)`)
 const CREATOR = /^created by (\S+)(?: in goroutine \d+)?$/
 const PLACE = /^(\S.*\.\w+:\d+)(?: \+0x[\da-f]+)?(?: fp=.*)?$/
 /** Since Go 1.27, a goroutine's labels follow its status in braces. They can be so long that the line is cut. */

@@ -89,13 +89,9 @@ function filled(word: Word | WordPart, shell: Shell): string {
     const value = variable(word.parameter)
     const { operation } = word
     if (operation === undefined) return value ?? word.text
-    if (
-      value &&
-      operation.operator === '%' &&
-      'operand' in operation &&
-      operation.operand.text === '/*'
-    )
-      return dirname(value)
+    const isFolder =
+      operation.type === 'Remove' && operation.operator === '%' && operation.operand.text === '/*'
+    if (value && isFolder) return dirname(value)
     const isDefault = operation.type === 'Default' && operation.operator.endsWith('-')
     return isDefault ? (value ?? filled(operation.operand, shell)) : word.text
   }

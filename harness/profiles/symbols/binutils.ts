@@ -50,7 +50,7 @@ export function distinctClosure(name: string, position: string, outer: string): 
   const file = objectName(position.replace(/:[\d?].*$/, ''))
   // Without its path, because the closure may be of another crate than the function.
   const host = /[\w{}#]+$/.exec(
-    withoutTurbofish(nativeName(outer)).replace(/(?:::)?<[^:]*>$|(?:::\{[^:]*\})+$/g, ''),
+    withoutTurbofish(nativeName(outer)).replace(/<[^:]*>$|(?:::\{[^:]*\})+$/g, ''),
   )
   return `${closure} of ${file}${host ? ` in ${host[0]}` : ''}`
 }

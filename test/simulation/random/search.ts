@@ -6,8 +6,6 @@ import { randomScenario } from './scenario.ts'
 
 /** Shrinking needs a limit: a scenario of several minutes has tens of thousands of smaller variants that also fail. */
 const SHRINKING_MS = 120_000
-/** The longest delay that a timer takes. */
-const SEARCH_MS_MAX = 2 ** 31 - 1
 
 export type Search = {
   readonly seeds: number
@@ -27,16 +25,13 @@ export async function search({ seeds, durationMs, members, seed }: Search): Prom
     const happened = await perform(scenario)
     for (const what of Object.keys(seen) as (keyof typeof seen)[]) seen[what] += happened[what]
   })
-  const found = await runDetails(property, SEARCH_MS_MAX, {
-    numRuns: seeds,
-    seed,
-    endOnFailure: true,
-  })
+  const found = await runDetails(property, { numRuns: seeds, seed, endOnFailure: true })
   if (!found.failed) return { problem: undefined, seen }
   const seenUntilThen = { ...seen }
-  const smaller = await runDetails(property, SHRINKING_MS, {
+  const smaller = await runDetails(property, {
     seed,
     path: found.counterexamplePath ?? '',
+    plugins: [fc.interruptAfterTimeLimit(SHRINKING_MS)],
   })
   const { counterexample, errorInstance: error } = smaller.failed ? smaller : found
   const why = error instanceof Error ? error.message : String(error)
