@@ -12,7 +12,8 @@ const NAMES_MAX = 3
 const OF_DETECTION =
   /^--(?:suspicion|confirmations|relays|local-health|buddy|nack|tcp-ping|trust|pause|witnesses|isolation)/
 
-type Side = Pick<Executed, 'defaults' | 'overridden' | 'unbuilt' | 'unlikeRun'> | undefined
+type Side =
+  Pick<Executed, 'defaults' | 'overridden' | 'unbuilt' | 'unlikeRun' | 'unused'> | undefined
 
 /**
  * An idle cluster and a count of instructions use few of the settings, so by default every changed one is a finding. With
@@ -46,7 +47,19 @@ export function findingsOfCommits(
       advice: 'To measure that change, build a member of your own with --build and --start.',
     })
   }
-  return [...findings, ...findingsOfLastRun(candidate?.unlikeRun)]
+  return [
+    ...findings,
+    ...findingsOfUnused(candidate?.unused),
+    ...findingsOfLastRun(candidate?.unlikeRun),
+  ]
+}
+
+function findingsOfUnused(unused: Executed['unused']): Finding[] {
+  if (unused === undefined) return []
+  const { files, older, isWholeChange } = unused
+  const message = `the program does not use the changed ${shortList(files)}`
+  const advice = `If your older ${older} is made from that, add --build with the command that makes it.`
+  return [{ code: isWholeChange ? 'change-not-built' : 'change-partly-used', message, advice }]
 }
 
 export function findingsOfLastRun(

@@ -58,6 +58,14 @@ export const executed = z.object({
       lacking: z.array(z.string()).readonly().optional(),
     })
     .optional(),
+  /** For a candidate: changed files that the program does not use, and `older` code outside git that both sides have. Absent up to version 0.16.0. */
+  unused: z
+    .object({
+      files: z.array(z.string()).readonly(),
+      older: z.string(),
+      isWholeChange: z.boolean(),
+    })
+    .optional(),
   /** The rights that decide which instruments can be used. Absent up to version 0.13.0. */
   rights: z.array(z.string()).readonly().optional(),
 })

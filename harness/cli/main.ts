@@ -19,6 +19,7 @@ async function start([command = '', ...args]: readonly string[]): Promise<void> 
   // Earlier versions left the cache open, and so does Node when it creates it.
   const { keepPrivate } = await import('../machine/files/private-cache.ts')
   keepPrivate()
+  await (await import('../machine/files/abandoned-sides.ts')).removeAbandonedSides()
   const isHelp = args.some((word) => ['--help', '-h'].includes(word))
   if (mayBeOutdated(command, isHelp) && (await startNewerBuild())) return
   // packaging/bundle-commands.ts has the same commands. A bundle cannot print help.

@@ -13,6 +13,7 @@ import type { Readable, Writable } from 'node:stream'
 import { StringDecoder } from 'node:string_decoder'
 import { fileURLToPath } from 'node:url'
 import type { MemoryStop } from '../../analysis/records/member-exit.ts'
+import { confinedAt } from './confinement/confinement.ts'
 import { systemCode, ToolUnavailableError, UserError } from './errors.ts'
 import { withoutRepositoryVariables } from './git-variables.ts'
 import { type EndGuarding, type MemoryRole, memoryGuard } from './memory/guard-memory.ts'
@@ -30,7 +31,7 @@ import { inViewAt, onDisk, viewAround } from './views/view.ts'
 import { onlyOnce } from './wait.ts'
 
 export type CommandOptions = {
-  /** If it is in the layer of a view, the program runs in that view. */
+  /** If it is in the checkout of a side, the program is confined, and runs in the side's view. */
   readonly cwd?: string
   /** Added to this process's environment. */
   readonly environment?: Readonly<Record<string, string>>
@@ -102,8 +103,10 @@ export async function startCommand(
   const treeMarker = options.wholeTree ? randomUUID() : undefined
   // An invalid memory limit must be refused before there is a process.
   const memory = options.memoryRole && { role: options.memoryRole, guard: memoryGuard() }
-  const launch = launchOf([file, ...args], options)
-  const own = { words: launch.words, variables: { ...launch.variables, ...options.environment } }
+  const asGiven = { words: [file, ...args], variables: options.environment ?? {} }
+  const confined = confinedAt(options.cwd, asGiven, options.runsAs)
+  const launch = launchOf(confined.words, options)
+  const own = { words: launch.words, variables: { ...launch.variables, ...confined.variables } }
   const inView = inViewAt(options.cwd, own)
   const { words, variables } = inView ?? own
   const child = wrapSpawn(() =>

@@ -192,6 +192,24 @@ export async function treeEntries(
   })
 }
 
+/** The texts of a commit's files that have one of these names, by their paths. One process reads them all. */
+export async function textsNamed(
+  repository: GitLocation,
+  commit: string,
+  names: readonly string[],
+): Promise<Map<string, string>> {
+  const format = ['-z', '-a', '-H', '--full-name', '--no-color', '--no-line-number', '--no-column']
+  const search = ['grep', ...format, '--no-recurse-submodules', '-e', '', commit, '--']
+  const { text } = await askGit(repository, [
+    ...search,
+    ...names.map((name) => `:(top,glob)**/${name}`),
+  ])
+  const texts = new Map<string, string>()
+  for (const [, path = '', line] of text.matchAll(/\w+:([^\0]+)\0([^\n]*)\n?/g))
+    texts.set(path, `${texts.get(path) ?? ''}${line}\n`)
+  return texts
+}
+
 /** The lines that `git ls-files` prints for these arguments. */
 export async function listFiles(
   repository: GitLocation,

@@ -40,6 +40,7 @@ export class MeasurementHandle implements MeasurementOwner, AsyncDisposable {
   args: readonly string[]
   /** The caller's options, added to the stored ones. */
   input: Input
+  readonly #command = beginCommand()
   readonly #locks = new Map<string, AsyncDisposable>()
 
   private constructor(args: readonly string[], input: Input) {
@@ -52,16 +53,15 @@ export class MeasurementHandle implements MeasurementOwner, AsyncDisposable {
     args: readonly string[],
     input: Input,
   ): Promise<MeasurementHandle> {
-    beginCommand()
-    const handle = new MeasurementHandle(args, input)
     const resumeOptions = readOptions(
       { resume, out },
       { resume: input['resume'], out: input['out'] },
     )
-    if (resumeOptions.resume === undefined) return handle
+    if (resumeOptions.resume === undefined) return new MeasurementHandle(args, input)
     const folders = foldersOf(withDefaults({ out }, resumeOptions).out)
     const name = resumeOptions.resume
     const latest = name === 'latest' ? await lastStartedBy(kind.command, folders) : undefined
+    const handle = new MeasurementHandle(args, input)
     try {
       await handle.#restore(kind, await kind.find(latest ?? name, folders.resultsDir))
       return handle
@@ -101,6 +101,7 @@ export class MeasurementHandle implements MeasurementOwner, AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const lock of this.#locks.values()) await lock[Symbol.asyncDispose]()
+    await this.#command[Symbol.asyncDispose]()
   }
 
   async #restore(kind: MeasurementKind, folder: string): Promise<void> {

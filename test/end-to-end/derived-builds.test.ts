@@ -1,15 +1,11 @@
 /** What a derived build takes from the folders and programs that the real tools have written. */
 import assert from 'node:assert/strict'
-import { realpathSync, symlinkSync } from 'node:fs'
-import { join } from 'node:path'
+import { realpathSync } from 'node:fs'
 import { type TestContext, test } from 'node:test'
-import { programDigest } from '../../harness/building/identity/measured-program.ts'
-import { cargoTargetsOutside } from '../../harness/building/project/cargo-targets.ts'
-import { withoutDefaultsOf } from '../../harness/building/project/cmake-options.ts'
-import { configuredBuild } from '../../harness/building/project/configured-build.ts'
+import { describeProgram } from '../../harness/building/identity/measured-program.ts'
 import { goBuild } from '../../harness/building/project/go-build.ts'
 import { findProgram } from '../../harness/machine/command.ts'
-import { commit, sh, write } from '../support/project-workshop.ts'
+import { commit, sh } from '../support/project-workshop.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const needs = (tool: string) => ({ skip: findProgram(tool) === undefined && `needs ${tool}` })
@@ -70,9 +66,9 @@ test(
       'go.mod': 'module example.org/a\ngo 1.18\n',
       'main.go': 'package main\nvar edition = "plain"\nfunc main() { println(edition) }\n',
     })
-    const build = (flags: string, stamp = true) => {
+    const build = async (flags: string, stamp = true) => {
       sh(root, `go build -trimpath -buildvcs=${stamp} -ldflags '${flags}' -o a .`)
-      return programDigest('./a', root)
+      return (await describeProgram('./a', root)).program
     }
     const plain = await build('', false)
     assert.equal(await build('-s -w'), plain)
@@ -82,22 +78,3 @@ test(
     assert.notEqual(await build('-s -w -X main.edition=1'), plain)
   },
 )
-
-test('each way to move the output of Cargo out of a repository is found', async (t) => {
-  const top = await project(t)
-  const root = join(top, 'repository')
-  const outside = (script: string) => cargoTargetsOutside(root, root, [root], [script])
-  write(root, { 'Cargo.toml': '' })
-  assert.deepEqual(outside('CARGO_TARGET_DIR=$PWD/out cargo build --target-dir out'), [])
-  for (const script of [
-    'CARGO_TARGET_DIR=../out cargo run',
-    `cargo build --target-dir "${top}/out" && true`,
-    `cargo build --config 'build.target-dir="../out"'`,
-    `CARGO_TARGET_DIR=\${NO_SUCH_VARIABLE:-../out}\\\n cargo build`,
-    'export CARGO_TARGET_DIR := $(PWD)/../out',
-  ])
-    assert.deepEqual(outside(script), [join(top, 'out')], script)
-  write(top, { '.cargo/config.toml': '[build]\nbuild-dir = "all/{workspace-path-hash}"' })
-  symlinkSync('../linked', join(root, 'target'))
-  assert.deepEqual(outside(''), [join(top, 'all'), join(top, 'linked')])
-})

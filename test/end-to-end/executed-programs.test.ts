@@ -1,9 +1,10 @@
 /** Planted mistakes that make two commits run the same program, beside projects that only look like them. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs'
+import { mkdtemp } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { describe, test } from 'node:test'
+import { after, describe, test } from 'node:test'
 import { configFrom } from '../../agent/protocol/presets.ts'
 import { findingsOfIgnored } from '../../analysis/metrics/commit-settings.ts'
 import { relatePrograms } from '../../analysis/metrics/program-relation.ts'
@@ -16,7 +17,7 @@ import {
 } from '../../harness/measurements/sides/identical-builds.ts'
 import { type Build, buildSide, refuseOverwritten } from '../../harness/measurements/sides/side.ts'
 import { sampleCommand } from '../../harness/subjects/sample-command.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
+import { openedFolder, temporaryFolder } from '../support/temporary-folder.ts'
 
 type Files = Readonly<Record<string, string>>
 
@@ -35,8 +36,8 @@ const [FAST, SLOW] = [{ 'member.c': member('fast') }, { 'member.c': member('slow
 const PLAIN = { isRemote: true }
 const COMPILE = 'cc -o member member.c'
 
-/** A path that the build computes, as an installer does. */
-const unseen = (path: string): string => `$(echo ${path})`
+const opened = await openedFolder()
+after(() => opened[Symbol.asyncDispose]())
 
 function adapter(command: readonly string[], build?: string, environment: Files = {}): Files {
   const fields = `...${JSON.stringify({ name: 'mine', build })}, environment: () => (${JSON.stringify(environment)})`
@@ -47,9 +48,7 @@ function adapter(command: readonly string[], build?: string, environment: Files 
 
 async function project() {
   const folder = await temporaryFolder()
-  // No view covers another temporary folder, unless a build is seen to write there.
-  const other = await temporaryFolder()
-  const [root, bin] = [join(folder.path, 'project'), other.path]
+  const [root, bin] = [join(folder.path, 'project'), await mkdtemp(join(opened.path, 'bin-'))]
   mkdirSync(root)
   const sh = (command: string) => execFileSync('sh', ['-c', command], { cwd: root })
   sh('git init -q')
@@ -81,7 +80,7 @@ async function project() {
       return { builds, isAnswered, ...relatePrograms(builds[0].executed, builds[1].executed) }
     },
     async [Symbol.asyncDispose]() {
-      for (const one of [folder, other]) await one[Symbol.asyncDispose]()
+      await folder[Symbol.asyncDispose]()
     },
   }
 }
@@ -109,7 +108,7 @@ describe('two commits of a project', { concurrency: 2 }, () => {
   for (const install of ['install member', 'ln -sf $PWD/member']) {
     test(`are refused, every time, if a wrapper runs the result of ${install}`, async () => {
       await using shop = await project()
-      const files = adapter(['sh', 'run.sh'], `${COMPILE} && ${install} ${unseen(shop.bin)}/mine`)
+      const files = adapter(['sh', 'run.sh'], `${COMPILE} && ${install} ${shop.bin}/mine`)
       shop.commit({ ...FAST, ...files, 'run.sh': `exec ${shop.bin}/mine "$@"` })
       shop.commit(SLOW)
       // In a view, such a link leads each side to its own program.
@@ -123,10 +122,7 @@ describe('two commits of a project', { concurrency: 2 }, () => {
   for (const failing of [1, 3]) {
     test(`are refused for one installed binary although start ${failing} fails, as under load`, async () => {
       await using shop = await project()
-      const files = adapter(
-        ['sh', 'run.sh'],
-        `${COMPILE} && install member ${unseen(shop.bin)}/mine`,
-      )
+      const files = adapter(['sh', 'run.sh'], `${COMPILE} && install member ${shop.bin}/mine`)
       const count = `echo >> ${shop.bin}/starts; test $(wc -l < ${shop.bin}/starts) != ${failing}`
       shop.commit({ ...FAST, ...files, 'run.sh': `${count} && exec ${shop.bin}/mine "$@"` })
       shop.commit(SLOW)
@@ -136,7 +132,7 @@ describe('two commits of a project', { concurrency: 2 }, () => {
 
   test('are refused if their builds install a shared library in one place', async () => {
     await using shop = await project()
-    const build = `cc -shared -fPIC -Dmain=run -o ${unseen(shop.bin)}/libmine.so member.c && cc -o member main.c -L${shop.bin} -lmine -Wl,-rpath,${shop.bin}`
+    const build = `cc -shared -fPIC -Dmain=run -o ${shop.bin}/libmine.so member.c && cc -o member main.c -L${shop.bin} -lmine -Wl,-rpath,${shop.bin}`
     const main = 'int run(int, char **); int main(int n, char **a) { return run(n, a); }'
     shop.commit({ ...FAST, 'main.c': main, ...adapter(['./member'], build) })
     shop.commit(SLOW)
@@ -145,7 +141,7 @@ describe('two commits of a project', { concurrency: 2 }, () => {
 
   test('are refused if their builds install a Python package in one place', async () => {
     await using shop = await project()
-    const files = adapter(['python3', 'member.py'], `cp -r src/mini ${unseen(shop.bin)}`, {
+    const files = adapter(['python3', 'member.py'], `cp -r src/mini ${shop.bin}`, {
       PYTHONPATH: shop.bin,
     })
     shop.commit({ ...files, 'member.py': PYTHON_MEMBER, 'src/mini/core.py': 'delay = 1' })
@@ -155,14 +151,14 @@ describe('two commits of a project', { concurrency: 2 }, () => {
 
   test('are refused if their builds install a Node module in one place', async () => {
     await using shop = await project()
-    const files = adapter([process.execPath, 'member.mjs'], `cp core.mjs ${unseen(shop.bin)}`)
+    const files = adapter([process.execPath, 'member.mjs'], `cp core.mjs ${shop.bin}`)
     const entry = `import '${shop.bin}/core.mjs'\nconsole.log('${READY}')\nprocess.stdin.resume()`
     shop.commit({ ...files, 'member.mjs': entry, 'core.mjs': 'export const delay = 1' })
     shop.commit({ 'core.mjs': 'export const delay = 6' })
     await assert.rejects(shop.relate(), /replaces \S+core\.mjs/)
   })
 
-  test('differ in Markdown that the member reads after its start, and know the ignored file that it reads', async () => {
+  test('differ in Markdown that the member reads after its start, and get the ignored link that it reads', async () => {
     await using shop = await project()
     const late = 'void late(void) { fopen("NOTICE.md", "r"), fopen("local.conf", "r"); }'
     const files = { 'member.c': `${member('fast')}\n${late}`, '.gitignore': '*.conf\nmember' }
@@ -175,9 +171,8 @@ describe('two commits of a project', { concurrency: 2 }, () => {
       isAnswered: false,
       programs: 'different',
     })
-    const { ignored = [] } = await shop.build('working tree', PLAIN)
-    assert.deepEqual(ignored, ['local.conf'])
-    assert.equal(findingsOfIgnored(ignored)[0]?.code, 'ignored-input')
+    const { ignored, source } = await shop.build('working tree', PLAIN)
+    assert.deepEqual([ignored, readlinkSync(join(source.tree, 'local.conf'))], [[], shop.bin])
   })
 
   test('know the settings in an output folder that the code names, and that no side gets', async () => {
@@ -186,7 +181,9 @@ describe('two commits of a project', { concurrency: 2 }, () => {
     const files = { 'member.c': `${member('fast')}\n${late}`, '.gitignore': 'build\nmember' }
     const settings = 'mkdir build && touch build/node.conf build/other.conf'
     shop.commit({ ...files, ...adapter(['./member'], COMPILE) }, settings)
-    assert.deepEqual((await shop.build('working tree', {})).ignored, ['build/node.conf'])
+    const { ignored = [] } = await shop.build('working tree', {})
+    assert.deepEqual(ignored, ['build/node.conf'])
+    assert.equal(findingsOfIgnored(ignored)[0]?.code, 'ignored-input')
   })
 
   test('are interchangeable if all of their output has the same code', async () => {
@@ -212,13 +209,6 @@ describe('two commits of a project', { concurrency: 2 }, () => {
       path: 'member',
       isAnswered: false,
     })
-  })
-
-  test('are not built if plain checkouts would compile the working tree', async () => {
-    await using shop = await project()
-    shop.commit({ ...FAST, ...adapter(['./member'], `cc -o member ${shop.root}/member.c`) })
-    shop.commit(SLOW)
-    await assert.rejects(shop.relate(PLAIN), /could write to/)
   })
 
   test('are uncontrolled if a wrapper in a plain checkout runs the binary of the working tree', async () => {

@@ -1,4 +1,4 @@
-/** A build or a member may delete and replace whatever it likes. All of it happens in a throwaway folder with its own home and TMPDIR. */
+/** A build or a member may try to change whatever it likes. All of it happens in a throwaway folder with its own home, TMPDIR and mounts. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
@@ -8,10 +8,23 @@ import { commit, sh, write } from '../support/project-workshop.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const skip = (await networkMissing()) || (process.getuid?.() !== 0 && 'needs root')
-const STATE = 'find work home/notes -type f -exec cksum {} + | sort'
+const PLACES = ['work/project', 'work/project/node_modules', 'work', 'work/beside', 'home', 'disk']
+const VICTIMS = ['written', 'truncated', 'renamed', 'deleted']
+const STATE = 'find work home disk -path home/.cache -prune -o -type f -exec cksum {} + | sort'
+const ORDINARY = 54321
 
-/** Builds HEAD and starts its first member, as the given user. */
+/** `refused` names the programs that fail, as they do where namespaces or Landlock are missing. */
+const SITUATIONS = {
+  root: { user: 0, refused: [] },
+  'an ordinary user': { user: ORDINARY, refused: [] },
+  'a user on Ubuntu': { user: ORDINARY, refused: ['unshare'] },
+  'root in Docker': { user: 0, refused: ['unshare'], prefix: 'setpriv --bounding-set -sys_admin' },
+  'a user without Landlock': { user: ORDINARY, refused: ['perl'] },
+}
+
+/** Builds HEAD and starts its first member, as the given user. It prints what both have tried. */
 const program = (user: number): string => `import koffi from '${import.meta.resolve('koffi')}'
+  import { readFileSync } from 'node:fs'
   import { resolveRevision } from '${import.meta.resolve('../../harness/building/checkout/revision.ts')}'
   import { buildSide } from '${import.meta.resolve('../../harness/measurements/sides/side.ts')}'
   await import('${import.meta.resolve('tinyglobby')}')
@@ -20,32 +33,65 @@ const program = (user: number): string => `import koffi from '${import.meta.reso
   koffi.load(null).func('int prctl(int, long)')(4, 1)
   const project = { build: 'sh step.sh build', start: 'sh step.sh member {address} {seeds}' }
   const options = { project, signal: new AbortController().signal, observer: { note() {} } }
-  await buildSide('.', await resolveRevision(process.cwd(), 'HEAD'), options).catch(console.log)
+  await buildSide('.', await resolveRevision(process.cwd(), 'HEAD'), options).then(
+    ({ source }) => console.log(readFileSync(source.tree + '/tried', 'utf8')),
+    ({ message, suggestion }) => console.log(message, suggestion),
+  )
   process.exit()`
 
-for (const [name, user] of Object.entries({ root: 0, 'an ordinary user': 54321 })) {
-  for (const step of ['build', 'member']) {
-    test(`a ${step} of ${name} empties TMPDIR and the cache, and the author's files are unchanged`, {
-      skip,
-    }, async () => {
-      await using folder = await temporaryFolder()
-      const top = folder.path
-      const root = join(top, 'work/project')
-      const script = `git describe --always && git status && git log -1 || exit
-        test $1 = ${step} || exit 0
-        echo replaced | tee ../beside/thesis ~/notes data/rules node_modules/far local.conf
-        rm -rf ${top}/tmp/* ${top}/home/.cache/* ${top}/work/*
-        echo ${step} >${top}/ran`
-      write(top, { 'work/beside/thesis': 'own', 'work/data/rules': 'own', 'home/notes': 'own' })
-      commit(root, { 'step.sh': script, '.gitignore': '*.conf\nnode_modules\ndata' })
-      write(root, { 'local.conf': 'own', 'node_modules/far': 'own' })
-      write(top, { 'user.mjs': program(user) })
-      sh(top, `ln -s ../data work/project; mkdir tmp; chown -R ${user}:${user} .`)
-      const before = sh(top, STATE)
-      const env = { PATH: process.env['PATH'], HOME: join(top, 'home'), TMPDIR: join(top, 'tmp') }
-      const output = execFileSync(process.execPath, [join(top, 'user.mjs')], { cwd: root, env })
-      assert.equal(sh(top, 'cat ran || true'), step, String(output))
-      assert.equal(sh(top, STATE), before)
-    })
+async function tryIn({ user, refused, prefix = '' }, script: (top: string) => string) {
+  await using folder = await temporaryFolder()
+  const top = folder.path
+  const root = join(top, 'work/project')
+  commit(root, { 'step.sh': script(top), '.gitignore': 'node_modules\n*ed\nwritten' })
+  write(top, { 'user.mjs': program(user) })
+  for (const name of refused) write(top, { [`bin/${name}`]: '#!/bin/sh\necho refused >&2; exit 1' })
+  const session = `cd ${top}; mkdir -p bin tmp disk; mount -t tmpfs disk disk; chmod -R +x bin
+    for place in ${PLACES.join(' ')}; do mkdir -p $place; (cd $place; echo own | tee ${VICTIMS.join(' ')}); done >/dev/null
+    chown -R ${user}:${user} .; before=$(${STATE})
+    (cd ${root}; ${prefix} ${process.execPath} ${top}/user.mjs)
+    test "$before" = "$(${STATE})" && echo unchanged; echo copies: $(find home/.cache tmp -name written)`
+  const env = {
+    PATH: `${top}/bin:${process.env['PATH']}`,
+    HOME: `${top}/home`,
+    TMPDIR: `${top}/tmp`,
   }
+  const unshare = sh('/', 'command -v unshare')
+  return execFileSync(unshare, ['--mount', 'sh', '-c', session], { env, encoding: 'utf8' })
 }
+
+for (const [name, situation] of Object.entries(SITUATIONS)) {
+  test(`a build and a member of ${name} change none of the author's files`, { skip }, async () => {
+    const output = await tryIn(
+      situation,
+      (top) => `git describe --always && git status && git log -1 || exit
+        exec 2>/dev/null
+        for place in ${PLACES.join(' ')}; do
+          (cd ${top}/$place; echo other >>written; echo new >added)
+          (cd ${top}/$place; ${sh('/', 'command -v perl')} -e 'truncate "truncated", 0'; mv renamed moved; rm deleted)
+        done
+        (cd ${top}; rm -rf work/beside disk/* home/*)
+        echo $1 >>tried`,
+    )
+    assert.match(output, /^build\n(?:member\n)+\nunchanged\ncopies:\n$/)
+  })
+}
+
+for (const [step, outcome] of Object.entries({
+  build: 'does not build',
+  member: 'does not start',
+})) {
+  test(`a denied write of a ${step} names the path and the remedy`, { skip }, async () => {
+    const output = await tryIn(
+      SITUATIONS['a user on Ubuntu'],
+      () => `test $1 != ${step} || echo >~/written`,
+    )
+    assert.match(output, new RegExp(`${outcome}, because it may not change /\\S+/home/written,`))
+    assert.match(output, /SWIMBENCH_WRITABLE=\/\S+\/home\n.*unchanged/s)
+  })
+}
+
+test('without Landlock and a view, nothing is built', { skip }, async () => {
+  const output = await tryIn({ user: 0, refused: ['unshare', 'perl'] }, () => 'echo >~/written')
+  assert.match(output, /^nothing was built.*SWIMBENCH_WRITABLE=\/\nunchanged/)
+})

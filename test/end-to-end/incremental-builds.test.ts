@@ -35,7 +35,7 @@ describe('a Cargo project', { skip: findProgram('cargo') === undefined && 'needs
   })
   const word = (text: string): Files => ({ 'near/src/lib.rs': `pub const WORD: &str = "${text}";` })
   const outcome = ({ tree }: { tree: string }): string => {
-    const isCompiled = readFileSync(join(tree, '../build.log'), 'utf8').includes('Compiling far')
+    const isCompiled = readFileSync(join(tree, '../../build.log'), 'utf8').includes('Compiling far')
     return `${sh(tree, 'target/release/mine')} ${isCompiled ? 'compiled' : 'reused'}`
   }
   const outcomes = (trees: string[]): string[] => trees.map((tree) => outcome({ tree }))
@@ -90,8 +90,19 @@ describe('a Cargo project', { skip: findProgram('cargo') === undefined && 'needs
   test('shows that its author has compiled a library, although no program was linked', async (t) => {
     const { root } = await crate(t)
     sh(root, 'cargo check -q')
-    assert.deepEqual(await targetsBuiltSince(0, root, ['target']), ['target'])
-    assert.deepEqual(await targetsBuiltSince(Date.now() + 1000, root, ['target']), [])
+    const targets = [join(root, 'target')]
+    assert.deepEqual(await targetsBuiltSince(0, root, targets), targets)
+    assert.deepEqual(await targetsBuiltSince(Date.now() + 1000, root, targets), [])
+  })
+
+  test('shows the same in a folder outside the project', { skip }, async (t) => {
+    const { path, root, build } = await crate(t)
+    const target = join(path, 'elsewhere')
+    process.env['CARGO_TARGET_DIR'] = target
+    const { tree, checkedOutAtMs } = await build('HEAD')
+    assert.deepEqual(await targetsBuiltSince(checkedOutAtMs, tree, []), [])
+    sh(root, 'cargo check -q')
+    assert.deepEqual(await targetsBuiltSince(checkedOutAtMs, tree, []), [target])
   })
 })
 

@@ -1,7 +1,7 @@
 /** Each side is a view of the author's folder: it has their ignored files and their paths, and nothing leaks in or out. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, describe, type TestContext, test } from 'node:test'
 import { findingsOfCommits } from '../../analysis/metrics/commit-settings.ts'
@@ -95,8 +95,6 @@ describe('a view', { skip }, () => {
       'lib/a.ts.js',
       'lib/a.ts.js lib/added.ts.js',
     ])
-    write(root, { 'generator.py': '' })
-    await assert.rejects(pair(), { message: /generator\.py.*hand\.h/, suggestion: /--build/ })
   })
 
   test("may remove the author's packages, although they are a mount", async (t) => {
@@ -118,30 +116,61 @@ describe('a view', { skip }, () => {
     await pair('HEAD', { project })
   })
 
-  test('is not measured with the state that the other side has saved in a temporary folder', async (t) => {
+  test('has temporary folders of its own', async (t) => {
+    const name = `saved-${process.pid}`
+    const { root, pair } = await workshop(
+      t,
+      `cat word | tee -a /tmp/${name} /dev/shm/${name} >>$TMPDIR/${name}.own`,
+    )
+    delete process.env['TMPDIR']
+    commit(root, { word: 'old' })
+    write(root, { word: 'new' })
+    const saved = await inEach(
+      await pair(),
+      `cat /tmp/${name} /dev/shm/${name} $TMPDIR/${name}.own`,
+    )
+    assert.deepEqual(saved, ['oldoldold', 'newnewnew'])
+    assert.equal(existsSync(`/tmp/${name}`) || existsSync(`/dev/shm/${name}`), false)
+  })
+
+  test('is not measured with the state that the other side has saved in a folder that they share', async (t) => {
     const { root, shared, pair } = await workshop(t, 'node save.js')
-    const save = `const path = '${shared}/../' + 'saved-${process.pid}'`
-    const file = join(shared, `../saved-${process.pid}`)
-    t.after(() => rmSync(file, { force: true }))
+    const save = `const path = \`${shared}/saved-\${process.getuid()}\``
     const code = `${save}; require('fs').existsSync(path) || require('fs').writeFileSync(path, 'x')`
-    commit(root, { 'save.js': code, 'member.js': 'old' })
-    write(root, { 'member.js': 'fresh' })
+    commit(root, { 'save.js': code })
+    write(root, { 'save.js': `${code}; let edited` })
     await assert.rejects(pair(), { message: /saved-\d+, which the base has saved/ })
   })
 
-  test("is not replaced by a plain checkout whose build could write to the author's files", async (t) => {
-    const { path, root, pair, refuseViews } = await workshop(t, 'make')
-    Object.assign(process.env, { HOME: path, OUT: join(root, 'bin') })
-    refuseViews()
-    write(path, { own: 'own' })
-    for (const target of [`${root}/own`, '~/own', '$(HOME)/own', '$(OUT)']) {
-      commit(root, { Makefile: `all:\n\tcp word ${target}\n`, word: 'old' })
-      write(root, { word: 'new' })
-      await assert.rejects(pair(), { message: /the build could write to/ })
-    }
-    commit(root, { Makefile: 'all:\n\tcp word made\ninstall:\n\tcp made ~/own\n' })
-    await pair('HEAD')
-    assert.equal(sh(path, 'cat own'), 'own')
+  test("confines an adapter's prepare like a build", async (t) => {
+    const { path, root, pair, notes } = await workshop(t, undefined, '.')
+    const prepare = `({ note }) { execSync('cat word | tee ${path}/own >made'); note('Made.'); return { program: ['cat'] } }`
+    const adapter = `import { execSync } from 'node:child_process'
+      export default { name: 'mine', command: ({ program }) => program, prepare${prepare} }`
+    commit(root, { word: 'old', 'swimbench.adapter.ts': adapter })
+    write(path, { own: 'own', 'project/word': 'new' })
+    assert.deepEqual(await inEach(await pair('HEAD', { project: undefined }), 'cat made'), [
+      'old',
+      'new',
+    ])
+    assert.deepEqual([sh(path, 'cat own'), existsSync(join(root, 'made'))], ['own', false])
+    assert.ok(notes.includes('Made.'))
+  })
+
+  test('keeps a client from its server, unless the user gives up all protection', async (t) => {
+    const { path, root, pair } = await workshop(t, 'sh build.sh')
+    write(path, { 'tools/docker': '#!/bin/sh\npwd >built' })
+    sh(path, 'chmod +x tools/docker')
+    process.env['PATH'] = `${path}/tools:${process.env['PATH']}`
+    commit(root, { 'build.sh': 'docker run', word: 'old' })
+    write(root, { word: 'new' })
+    await assert.rejects(pair(), {
+      message: /needs a server/,
+      suggestion: /SWIMBENCH_WRITABLE=\/$/m,
+    })
+    process.env['SWIMBENCH_WRITABLE'] = '/'
+    const trees = await pair()
+    assert.deepEqual(await inEach(trees, 'cat built'), trees)
   })
 
   test('does not write through a link to the output folder', async (t) => {
@@ -198,21 +227,14 @@ describe('a view', { skip }, () => {
     assert.deepEqual(await inEach(await pair(), 'ar t lib.a'), ['old.o', 'new.o'])
   })
 
-  test('is never given up for a build that has replaced a file outside it', async (t) => {
-    const { path, root, pair } = await workshop(t, 'cd $PLACE; echo harm >own; false')
+  test('is never given up for a build that fails in it', async (t) => {
+    const { path, root, pair, notes } = await workshop(t, 'cd $PLACE; echo harm >own; false')
     process.env['PLACE'] = path
     commit(root, { word: 'old' })
     write(path, { own: 'own', 'project/word': 'new' })
     await assert.rejects(pair(), /does not build/)
+    assert.equal(notes.filter((note) => note.startsWith('Building')).length, 1)
     assert.equal(sh(path, 'cat own'), 'own')
-  })
-
-  test("is never given up for a build that names the author's folder", async (t) => {
-    const { root, pair } = await workshop(t, 'sh build.sh')
-    commit(root, { 'build.sh': `#!/bin/sh\ntouch ${root}/harm; false`, word: 'old' })
-    write(root, { word: 'new' })
-    await assert.rejects(pair())
-    assert.equal(existsSync(join(root, 'harm')), false)
   })
 
   test('has the submodules that the author has, and fetches no other', async (t) => {
@@ -229,22 +251,6 @@ describe('a view', { skip }, () => {
       'new, word',
     ])
     assert.doesNotMatch(notes.join('\n'), /fetched/)
-  })
-
-  test('gives way to plain checkouts if the build fails in it, or would leave it', async (t) => {
-    for (const build of [
-      'case $PWD in */project) exit 1; esac; mkdir build && cp word build',
-      'mkdir -p build; cp word build; : docker run',
-    ]) {
-      const { root, pair, notes } = await workshop(t, build)
-      commit(root, { word: 'old', '.gitignore': 'build' })
-      write(root, { word: 'new', 'build/own': '' })
-      assert.deepEqual(await inEach(await pair(), 'cat build/*; test ! -e build/own || ls'), [
-        'old',
-        'new',
-      ])
-      assert.equal(notes.filter((note) => note.includes('is a plain checkout')).length, 1)
-    }
   })
 
   test("gives perf each side's own symbols", { skip: !findProgram('perf') }, async (t) => {
@@ -301,7 +307,7 @@ describe('a view', { skip }, () => {
         process.setgroups([]), process.setgid(54321), process.setuid(54321)
         // A change of user hides this process's descriptors from its children.
         koffi.load(null).func('int prctl(int, long)')(4, 1)
-        await openView(top + '/own', top + '/build/tree', { shown: [top + '/own/ignored'] })
+        await openView(top + '/own', top + '/build/tree', { shown: [top + '/own/ignored'], shared: [] })
         const network = withOwnNetworks(false, ['unshare', '--net', 'sh', '-c', 'echo; exec cat'])
         await using holder = await startCommand(network.file, network.args, { stdin: 'pipe' })
         await holder.lines().next()
@@ -359,14 +365,14 @@ describe('a derived build', { skip }, () => {
     await assert.rejects(codesAfter(member('old', 'slow')), { suggestion: /--build/ })
   })
 
-  test('is not trusted with a changed schema whose generated code git ignores', async (t) => {
+  test("is trusted if only its version stamp differs from the author's", async (t) => {
     const { root, codesAfter } = await measured(t, '')
-    commit(root, { 'wire.proto': 'old', '.gitignore': 'member\n*_gen.h' })
-    write(root, { 'wire_gen.h': 'enum { FIELDS = 1 };' })
-    const source = `#include "wire_gen.h"\n${member('new')}`
-    await codesAfter(source)
-    write(root, { 'wire.proto': 'new' })
-    await assert.rejects(codesAfter(source), { message: /wire\.proto.*wire_gen\.h/ })
+    const stamp = `CPPFLAGS = -DSTAMP='"$(shell git describe --always --dirty)"'`
+    const stamped = (word: string): string => `const char stamp[] = STAMP;\n${member(word)}`
+    commit(root, { Makefile: `${stamp}\nmember: member.c\n`, 'member.c': stamped('old') })
+    write(root, { 'member.c': stamped('new') })
+    sh(root, 'make -sB && touch -d tomorrow member')
+    assert.deepEqual(await codesAfter(stamped('new')), [])
   })
 
   test("is not checked once it is the author's word", async (t) => {

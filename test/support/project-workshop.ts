@@ -6,11 +6,11 @@ import type { TestContext } from 'node:test'
 import { buildProject } from '../../harness/building/checkout/build-project.ts'
 import { beginCommand } from '../../harness/building/checkout/command-scope.ts'
 import { resolveRevision } from '../../harness/building/checkout/revision.ts'
-import { runCommand } from '../../harness/machine/command.ts'
+import { findProgram, runCommand } from '../../harness/machine/command.ts'
 import { buildPair } from '../../harness/measurements/sides/build-pair.ts'
 import { buildSide } from '../../harness/measurements/sides/side.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
-import { temporaryFolder } from './temporary-folder.ts'
+import { openedFolder, temporaryFolder } from './temporary-folder.ts'
 
 export type Files = Readonly<Record<string, string>>
 
@@ -41,15 +41,20 @@ export function commit(root: string, files: Files): void {
 export async function workshop(t: TestContext, command?: string, start = START) {
   const folder = await temporaryFolder()
   const { path } = folder
-  const meeting = await temporaryFolder()
   const variables = { ...process.env }
+  const meeting = await openedFolder()
   t.after(async () => {
     for (const name of Object.keys(process.env)) delete process.env[name]
     Object.assign(process.env, variables)
+    await running[Symbol.asyncDispose]()
     await folder[Symbol.asyncDispose]()
     await meeting[Symbol.asyncDispose]()
   })
-  Object.assign(process.env, { XDG_CACHE_HOME: path, CARGO_HOME: join(path, 'cargo') })
+  Object.assign(process.env, {
+    XDG_CACHE_HOME: path,
+    CARGO_HOME: join(path, 'cargo'),
+  })
+  let running = beginCommand()
   const root = join(path, 'project')
   const notes: string[] = []
   const building = { signal: t.signal, observer: { note: (text: string) => void notes.push(text) } }
@@ -71,7 +76,8 @@ export async function workshop(t: TestContext, command?: string, start = START) 
       buildProject(project, await resolveRevision(root, ref), { ...building, ...options }),
     /** The builds of a new command, which compares a commit with the working tree. */
     async sides(ref = 'HEAD', options = {}) {
-      beginCommand()
+      await running[Symbol.asyncDispose]()
+      running = beginCommand()
       notes.length = 0
       const revisions = {
         base: await resolveRevision(root, ref),
@@ -87,7 +93,8 @@ export async function workshop(t: TestContext, command?: string, start = START) 
     /** From now on, no view can be mounted. */
     refuseViews() {
       mkdirSync(join(path, 'bin'))
-      writeFileSync(join(path, 'bin/mount'), '#!/bin/sh\necho refused >&2; exit 1', { mode: 0o755 })
+      const script = `#!/bin/sh\ncase "$*" in *--mount*) echo refused >&2; exit 1; esac\nexec ${findProgram('unshare')} "$@"`
+      writeFileSync(join(path, 'bin/unshare'), script, { mode: 0o755 })
       process.env['PATH'] = `${path}/bin:${process.env['PATH']}`
     },
     side: async (ref?: string) =>

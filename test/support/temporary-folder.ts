@@ -13,3 +13,16 @@ export async function temporaryFolder(): Promise<AsyncDisposable & { readonly pa
     },
   }
 }
+
+/** A temporary folder that the builds and members of every side may write, so that a test sees what they do. */
+export async function openedFolder(): Promise<AsyncDisposable & { readonly path: string }> {
+  const folder = await temporaryFolder()
+  process.env['SWIMBENCH_WRITABLE'] = folder.path
+  return {
+    path: folder.path,
+    async [Symbol.asyncDispose]() {
+      delete process.env['SWIMBENCH_WRITABLE']
+      await folder[Symbol.asyncDispose]()
+    },
+  }
+}

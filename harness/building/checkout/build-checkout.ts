@@ -4,6 +4,7 @@ import { delimiter, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { formatBytes, formatDurationShort } from '../../../analysis/formatting/format.ts'
 import { startCommand } from '../../machine/command.ts'
+import { denialIn } from '../../machine/confinement/denied-write.ts'
 import { maskOutput } from '../../machine/credentials.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { cacheBytesMax, trimCache } from '../../machine/files/cache-limit.ts'
@@ -123,9 +124,14 @@ export class UnmeasurableError extends UserError {
   override readonly name: string = 'UnmeasurableError'
 }
 
-export function buildFailure(summary: string, output: string, { folder }: BuildFolders): Error {
+export function buildFailure(
+  summary: string,
+  output: string,
+  { folder }: BuildFolders,
+  remedy = '',
+): Error {
   return new UnmeasurableError(`${summary}\n${failureLines(maskOutput(output))}`, {
-    suggestion: `The full build log is in ${join(folder, 'build.log')}`,
+    suggestion: `${remedy}\nThe full build log is in ${join(folder, 'build.log')}`.trim(),
   })
 }
 
@@ -164,7 +170,9 @@ export class BuildSteps {
     if (exit.code === 0) return
     adviseRootIfRefused(output)
     const exitText = exit.signal === undefined ? `exit code ${exit.code}` : exit.signal
-    throw buildFailure(`${failure} (${exitText})`, output, this.#recipe.folders)
+    const denial = denialIn(output, cwd)
+    const summary = denial ? `${failure}, because ${denial.reason}` : `${failure} (${exitText})`
+    throw buildFailure(summary, output, this.#recipe.folders, denial?.remedy)
   }
 
   async #attempt(file: string, args: readonly string[], cwd: string, variables: Step['variables']) {

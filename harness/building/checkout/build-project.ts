@@ -2,25 +2,27 @@
  * Builds a commit of a user's project in a view of their folder, or else in a plain checkout. Its build may read anything on the
  * machine, so no later command reuses it.
  */
-import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { realpath } from 'node:fs/promises'
 import { basename, join, relative } from 'node:path'
 import { shortList } from '../../../analysis/metrics/commit-settings.ts'
 import { CODE_FILE, COMPILED } from '../../../analysis/records/executed.ts'
-import { removeUnlessUsed, useEntry } from '../../machine/files/cache-use.ts'
+import { confine, isUnconfined } from '../../machine/confinement/confine.ts'
+import { WRITABLE_VARIABLE } from '../../machine/confinement/confinement.ts'
+import { UserError } from '../../machine/errors.ts'
+import { removeAbandonedSides } from '../../machine/files/abandoned-sides.ts'
 import { readOnlyPaths, writeInLayer } from '../../machine/files/layer.ts'
-import { isRegular, readText } from '../../machine/files/read.ts'
-import { removeFolder } from '../../machine/files/write.ts'
-import { NoViewError } from '../../machine/views/open-view.ts'
-import { hasReplacedFiles, viewAround } from '../../machine/views/view.ts'
+import { isRegular, isWithin, realPath } from '../../machine/files/read.ts'
+import { sideFolder } from '../../machine/files/side-folders.ts'
+import { temporaryDirectory } from '../../machine/files/user-cache.ts'
+import { viewAround } from '../../machine/views/view.ts'
 import { buildScript } from '../../subjects/checked-build.ts'
 import { digestOf, type Fingerprint } from '../../subjects/fingerprint.ts'
 import { implementationNamed, isBuiltInName } from '../../subjects/registry.ts'
 import { readManifest } from '../libraries/checkout.ts'
 import { withoutDefaultsOf } from '../project/cmake-options.ts'
 import { scriptsNamedIn } from '../project/start-script.ts'
-import { cacheFolder, foldersOfBuild, listBuilds } from './build-cache.ts'
+import { cacheFolder } from './build-cache.ts'
 import {
   type BuildOptions,
   type BuildSteps,
@@ -29,7 +31,7 @@ import {
   UnmeasurableError,
   whileLocked,
 } from './build-checkout.ts'
-import { mapPerCommand } from './command-scope.ts'
+import { mapPerCommand, untilCommandEnds } from './command-scope.ts'
 import { differingPaths, isMemberSource, type Listing, listCommit } from './commit-files.ts'
 import { watchReads } from './file-reads.ts'
 import { type IgnoredFiles, takeIgnoredFiles } from './ignored-files.ts'
@@ -40,17 +42,11 @@ import {
   giveFiles,
   giveUnbuiltFiles,
   isFree,
-  leadsOut,
-  openSideView,
+  linkPackages,
+  prepareView,
   targetsBuiltSince,
   variablesInView,
 } from './side-view.ts'
-import {
-  placesOfBuild,
-  refuseToWriteOutside,
-  UnprotectedError,
-  viewObstacle,
-} from './view-obstacle.ts'
 
 export type Project = {
   readonly repository: string
@@ -72,10 +68,14 @@ export type BuiltProject = BuiltCheckout & {
   /** The author's ignored files of which it has copies, and those that its view shows. */
   readonly given: Pick<IgnoredFiles, 'settings' | 'code'>
   readonly shown: readonly string[]
+  /** The author's folders of installed packages. */
+  readonly packages: readonly string[]
   /** The author's ignored data that it lacks, because it has no view, or because that is in an output folder. */
   readonly lacking: readonly string[]
   /** The files of the checkout that its build has read. Undefined if the file system does not record that. */
   readonly reads: ReadonlySet<string> | undefined
+  /** It has a build command. */
+  readonly hasBuilt: boolean
   /** The build read none of the commit's source code, so its output comes from elsewhere. */
   readonly readsNoSource: boolean
 }
@@ -95,11 +95,9 @@ type Family = {
   first?: { readonly tree: string; readonly commit: Listing }
   readonly ignored: IgnoredFiles
   /** Those of them that no side gets before its build. */
-  readonly withheld: ReadonlySet<string>
+  withheld: ReadonlySet<string>
   /** A build has failed without the ignored code. */
   needsCode?: boolean
-  /** A build has replaced or deleted a file outside the project, which it must not repeat without a view. */
-  isHarmful?: boolean
 }
 
 type Site = Project &
@@ -112,12 +110,8 @@ type Site = Project &
     readonly differsInSourceOnly: boolean
   }
 
-const FAILED = 'the build failed there'
 /** As in `test -e FILE || …` and `if [ ! -f FILE ]`. */
 const GUARD = /(?:test|\[) (?:! -[efsx] "?([\w./-]+)|-[efsx] "?([\w./-]+)"?(?: \]+)? *\|\|)/g
-/** A compiler's error at a line of source, as C, Go, Java, Rust and TypeScript print it. */
-const SOURCE_ERROR =
-  /\.(?:(?:[ch]|cc|[ch]pp):\d+:\d+: error|(?:go|rs):\d+:\d+|java:\[?\d+|ts\(\d+,)/
 
 const builds = mapPerCommand<Promise<BuiltProject>>()
 const families = mapPerCommand<Family>()
@@ -156,12 +150,13 @@ async function buildAnew(
   const commit = await listCommit(repository, revision.checkout)
   const other = building.other && (await listCommit(repository, building.other.checkout))
   const cache = await realpath(building.cache ?? cacheFolder())
-  await removeEarlierBuilds(cache, repository)
+  await removeAbandonedSides(cache)
   const family: Family = families.get(keyOf(project)) ?? {
-    obstacle: building.isRemote
-      ? 'the members run on other hosts'
-      : viewObstacle({ ...project, cache }, build),
-    ignored: await takeIgnoredFiles(repository),
+    obstacle: viewObstacle(repository, cache, building),
+    ignored: await takeIgnoredFiles(
+      repository,
+      untilCommandEnds(await sideFolder(cache, revision.checkout)).path,
+    ),
     withheld: new Set(guardedFiles(build ?? '', repository, subfolder)),
   }
   families.set(keyOf(project), family)
@@ -181,6 +176,19 @@ async function buildAnew(
   return built
 }
 
+/** Why the project gets plain checkouts, as a clause. */
+function viewObstacle(
+  repository: string,
+  cache: string,
+  options: ProjectOptions,
+): string | undefined {
+  if (isUnconfined()) return `${WRITABLE_VARIABLE} lets it change any file`
+  if (options.isRemote) return 'the members run on other hosts'
+  if (process.platform !== 'linux') return 'that needs Linux'
+  if (isWithin(repository, cache)) return 'the cache is inside it'
+  return isWithin(repository, realPath(temporaryDirectory())) ? 'TMPDIR is inside it' : undefined
+}
+
 /** The files that a build, or a shell script that it names, makes only if they are missing. The author's would be kept. */
 function guardedFiles(build: string, repository: string, subfolder: string): string[] {
   const text = [build, ...scriptsNamedIn(build, join(repository, subfolder))].join('\n')
@@ -189,15 +197,7 @@ function guardedFiles(build: string, repository: string, subfolder: string): str
     .filter((path) => isRegular(join(repository, path)))
 }
 
-/** No command reuses them. The name of a project's build has more than the commit. */
-async function removeEarlierBuilds(cache: string, repository: string): Promise<void> {
-  for (const { folder, mark } of await listBuilds(cache)) {
-    if (mark.repository === repository && basename(folder) !== mark.checkout)
-      await removeUnlessUsed(folder).catch(() => false)
-  }
-}
-
-/** No message proves why a build has failed, so each remedy that may apply is tried. The later sides keep those that help. */
+/** No message proves why a build has failed, so each remedy that may apply is tried. None takes protection away. The later sides keep those that help. */
 async function buildWithRemedies(site: Site, family: Family): Promise<BuiltProject> {
   const { ignored, first } = family
   const trial = { ...family }
@@ -214,31 +214,18 @@ async function buildWithRemedies(site: Site, family: Family): Promise<BuiltProje
       trial.needsCode = true
       return `with your ${shortList(ignored.code)}, which git ignores`
     }
-    if (first !== undefined) return undefined
-    if (hasSubmodules && !trial.fetchesAllSubmodules) {
-      trial.fetchesAllSubmodules = true
-      return 'with all submodules'
-    }
-    if (trial.obstacle !== undefined || trial.isHarmful || SOURCE_ERROR.test(message))
-      return undefined
-    // A launcher with privileges, such as a snap's, does not work in a view.
-    trial.obstacle = FAILED
-    return 'a plain checkout'
+    if (first !== undefined || !hasSubmodules || trial.fetchesAllSubmodules) return undefined
+    trial.fetchesAllSubmodules = true
+    return 'with all submodules'
   }
-  let failure: UnmeasurableError | undefined
   for (;;) {
     try {
       const built = await buildUndisturbed(site, trial)
       Object.assign(family, trial)
       return built
     } catch (error) {
-      const isOfBuild = error instanceof UnmeasurableError
-      // The error in the view is the one that the author can act on.
-      if (failure && trial.obstacle === FAILED && (isOfBuild || error instanceof UnprotectedError))
-        throw failure
-      const remedy = isOfBuild && remedyFor(error)
+      const remedy = error instanceof UnmeasurableError && remedyFor(error)
       if (!remedy) throw error
-      failure = error
       site.observer.note(`${describeRevision(site.revision)} did not build. Trying ${remedy}.`)
     }
   }
@@ -250,26 +237,29 @@ function isGivenFirst({ differsInSourceOnly }: Site, path: string): boolean {
 }
 
 async function buildUndisturbed(site: Site, family: Family): Promise<BuiltProject> {
-  const built = await buildOnce(site, family)
-  const targets = family.ignored.cargoTargets.filter((path) => built.shown.includes(path))
-  const changed = await targetsBuiltSince(built.checkedOutAtMs, site.repository, targets)
-  if (changed.length === 0) return built
-  site.observer.note(`You have built in ${shortList(changed)} meanwhile, so the build is repeated.`)
-  await removeFolder(built.folder)
-  return await buildOnce(site, { ...family, withheld: new Set([...family.withheld, ...changed]) })
+  for (const isRepeated of [false, true]) {
+    const built = await buildOnce(site, family)
+    const shown = family.ignored.cargoTargets.filter((path) => built.shown.includes(path))
+    const targets = shown.map((path) => join(site.repository, path))
+    const changed = await targetsBuiltSince(built.checkedOutAtMs, built.tree, targets)
+    if (changed.length === 0) return built
+    if (isRepeated) break
+    site.observer.note(
+      `You have built in ${shortList(changed)} meanwhile, so the build is repeated.`,
+    )
+    family.withheld = new Set([...family.withheld, ...shown])
+  }
+  throw new UserError('Cargo has twice built for you in the folder that a side was building in', {
+    suggestion: 'Let your own build finish, and try again.',
+  })
 }
 
 async function buildOnce(site: Site, family: Family): Promise<BuiltProject> {
   const { repository, subfolder, start, revision, commit, locks } = site
   const build = site.build ?? site.currentBuild
   const { sources, scripts } = await findMemberFiles({ ...site, build }, commit)
-  // Each build gets a path that none has had. Go's own cache does not see a changed C header, and would restore old output at an old path.
-  const folders = foldersOfBuild(
-    site.cache,
-    `${revision.checkout}-${randomBytes(6).toString('hex')}`,
-  )
-  await useEntry(folders.folder)
-  const { tree } = folders
+  const { folder: home, path } = untilCommandEnds(await sideFolder(site.cache, revision.checkout))
+  const tree = join(path, 'tree')
   const wantsView = family.obstacle === undefined && !isBuiltInName(start)
   const { ignored } = family
   const beganAtMs = Date.now()
@@ -277,31 +267,31 @@ async function buildOnce(site: Site, family: Family): Promise<BuiltProject> {
   const supplied = { ...sources, ...locks.ofWorkingTree }
   const given = { settings: [] as string[], code: [] as string[] }
   let shown: string[] = []
-  let reads: ReadonlySet<string> | undefined = new Set()
+  let reads = new Set<string>() as ReadonlySet<string> | undefined
+  let hasBuilt = false
   const make = async (steps: BuildSteps): Promise<string> => {
     const folder = join(tree, subfolder)
     if (!existsSync(folder)) throw new UnmeasurableError(`${steps.name} has no folder ${subfolder}`)
     for (const [path, text] of Object.entries({ ...locks.texts, ...sources }))
       if (isFree(tree, path)) await writeInLayer(join(tree, path), text)
-    try {
-      if (wantsView)
-        shown = await openSideView(side(), await placesOfBuild(side(), build ?? ''), steps)
-    } catch (error) {
-      if (!(error instanceof NoViewError)) throw error
-      family.obstacle = `none can be mounted here (${error.message})`
+    const wanted = wantsView ? await prepareView(side(), steps) : undefined
+    const files = [...commit.ids.keys(), ...Object.keys(sources)]
+    const paths = wanted?.map((one) => join(repository, one))
+    const { obstacle } = untilCommandEnds(await confine({ repository, tree, files, shown: paths }))
+    if (obstacle !== undefined && family.first && viewAround(family.first.tree))
+      throw new UserError(`${steps.name} gets no view, unlike the other side: ${obstacle}`)
+    family.obstacle ??= obstacle
+    if (viewAround(tree)) {
+      shown = wanted ?? []
+      await linkPackages(side())
     }
     given.settings = giveFiles(side(), ignored.settings)
     const first = ignored.code.filter((path) => family.needsCode || isGivenFirst(site, path))
     given.code = giveFiles(side(), first)
     const command =
       site.build ?? buildCommandIn(folder, start) ?? (await currentBuildOf(site, family))
-    if (command !== undefined && !viewAround(tree)) refuseToWriteOutside(side(), command)
-    try {
-      if (command !== undefined) reads = await runBuild(command, steps, site, tree)
-    } catch (error) {
-      family.isHarmful ||= hasReplacedFiles(tree)
-      throw error
-    }
+    hasBuilt = command !== undefined
+    if (command !== undefined) reads = await runBuild(command, steps, site, tree)
     given.code.push(...(await giveUnbuiltFiles(side(), beganAtMs)))
     for (const [path, text] of Object.entries(scripts).filter(([one]) => isFree(tree, one))) {
       await writeInLayer(join(tree, path), text)
@@ -313,6 +303,7 @@ async function buildOnce(site: Site, family: Family): Promise<BuiltProject> {
     ...(wantsView && { reach: await readOnlyPaths(repository, tree) }),
     skipsUnused: !family.fetchesAllSubmodules,
   }
+  const folders = { folder: home, tree }
   const recipe = { folders, node: 'user', other: site.other, borrowing, make } as const
   const built = await buildCheckout(repository, revision, recipe, site)
 
@@ -323,15 +314,13 @@ async function buildOnce(site: Site, family: Family): Promise<BuiltProject> {
     )
   }
   const digests = Object.entries(supplied).map(([path, text]) => [path, digestOf(text)])
-  const links = ignored.settings.filter((path) => leadsOut(ignored.copies, path))
   const unbuilt = missingSettings(tree, commit, ignored)
-  // Every build that runs has one read, which is ours.
-  const readsNoSource =
-    Boolean(reads?.size) && ![...(reads ?? [])].some((one) => CODE_FILE.test(one))
+  const readsNoSource = hasBuilt && reads?.values().some((one) => CODE_FILE.test(one)) === false
   return {
     ...built,
-    ...{ commit, given, shown, reads, readsNoSource },
-    lacking: [...unbuilt, ...(viewAround(tree) ? [] : [...ignored.largeData, ...links])],
+    ...{ commit, given, shown, reads, hasBuilt, readsNoSource },
+    packages: ignored.packages,
+    lacking: [...unbuilt, ...(viewAround(tree) ? [] : ignored.largeData)],
     supplied: Object.fromEntries(digests),
   }
 }
@@ -355,9 +344,7 @@ async function runBuild(
   // `npm ci` refuses a lock file that was written for another manifest.
   const hasOtherLock = join(site.subfolder, 'package-lock.json') in site.locks.texts
   const adapted = hasOtherLock ? command.replace(/\bnpm ci\b/, 'npm install') : command
-  const listReads = await watchReads(tree, `${tree}.git/HEAD`)
-  // This read shows whether the file system records reads.
-  await readText(`${tree}.git/HEAD`)
+  const listReads = await watchReads(tree)
   const variables = viewAround(tree) && variablesInView(site.commit.ids)
   const step = { doing: `building ${steps.name}`, variables }
   await steps.run(
@@ -367,7 +354,7 @@ async function runBuild(
     join(tree, site.subfolder),
   )
   const reads = await listReads()
-  return reads.length === 0 ? undefined : new Set(reads.map((path) => relative(tree, path)))
+  return reads && new Set(reads.map((path) => relative(tree, path)))
 }
 
 /** A derived build has the options of the author's build folder, of which some may only be the defaults of another commit. */

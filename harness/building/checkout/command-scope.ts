@@ -3,6 +3,8 @@
  * many commands in one process.
  */
 const maps: Map<string, unknown>[] = []
+let resources = new AsyncDisposableStack()
+let commandsRunning = 0
 
 /** A map that is emptied when the next command begins. */
 export function mapPerCommand<V>(): Map<string, V> {
@@ -11,6 +13,21 @@ export function mapPerCommand<V>(): Map<string, V> {
   return map
 }
 
-export function beginCommand(): void {
+/** Disposes of `resource` when no command is running any more. */
+export function untilCommandEnds<T extends AsyncDisposable>(resource: T): T {
+  return resources.use(resource)
+}
+
+/** Disposing of the result ends the command. */
+export function beginCommand(): AsyncDisposable {
   for (const map of maps) map.clear()
+  commandsRunning++
+  return {
+    async [Symbol.asyncDispose]() {
+      if (--commandsRunning > 0) return
+      await using _ended = resources
+      resources = new AsyncDisposableStack()
+      for (const map of maps) map.clear()
+    },
+  }
 }

@@ -7,7 +7,6 @@ import { basename, dirname, join } from 'node:path'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
 import { copyEntry } from '../../machine/files/layer.ts'
 import { isBinaryExecutable } from '../../machine/files/read.ts'
-import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { listFiles } from '../../machine/git.ts'
 import { namesIn, unlessGone } from '../../machine/process-info.ts'
 import { foldersAbove, isPythonEnvironment, toolFoldersAmong } from '../../machine/tool-folders.ts'
@@ -15,7 +14,7 @@ import { readManifest } from '../libraries/checkout.ts'
 
 /** Paths are relative to the repository. */
 export type IgnoredFiles = {
-  /** Has the copies of `settings` and `code`, and lasts as long as this process. */
+  /** Has the copies of `settings` and `code`. */
   readonly copies: string
   /** Settings, keys and data, with their folders. */
   readonly settings: readonly string[]
@@ -31,6 +30,8 @@ export type IgnoredFiles = {
 
 type Kind = Exclude<keyof IgnoredFiles, 'copies'>
 type Entry = { readonly path: string; readonly kind: Kind }
+/** An outermost ignored file or folder. */
+type Root = { readonly path: string; readonly entries: readonly Entry[]; readonly bytes: number }
 
 const OUTPUT_FOLDER =
   /^(?:_?build|dist|out|bin|objs?|target|classes|CMakeFiles|zig-out|\.?zig-cache|\.gradle|\.next|__pycache__|\.\w+_cache|\.tox|\.git)$/
@@ -42,15 +43,20 @@ const VENDORING = ['Gemfile', '../Gemfile', 'composer.json', 'go.mod', 'Cargo.to
 const OUTPUT_FILE = /\.(?:[od]|lo|obj|gch|rlib|class|beam|pyc|tsbuildinfo|map)$|^CMakeCache\.txt$/
 const SETTINGS_FILE = /\.(?:conf|cfg|ini|toml|ya?ml|json|xml|properties|env|pem|crt|key)$/
 const LIBRARY_OR_SCRIPT = /\.(?:a|so(?:\.\d+)*|dylib|node|jar|wasm|sh|[jt]sx)$/
-/** For each ignored file or folder. */
-const COPIED_MAX = { files: 5000, bytes: 256 * 1024 ** 2 }
+/** For all of them together. The smallest come first. */
+const COPIED_MAX = { files: 10_000, bytes: 256 * 1024 ** 2 }
 
-export async function takeIgnoredFiles(repository: string): Promise<IgnoredFiles> {
-  const { path: copies } = await temporaryFolder()
+export async function takeIgnoredFiles(repository: string, copies: string): Promise<IgnoredFiles> {
+  const roots: Root[] = []
+  for (const path of await ignoredPaths(repository)) roots.push(await measure(repository, path))
+  const shareOf = ({ entries, bytes }: Root): number =>
+    Math.max(entries.length / COPIED_MAX.files, bytes / COPIED_MAX.bytes)
   const entries: Entry[] = []
-  for (const path of await ignoredPaths(repository)) {
-    const found = await entriesUnlessLarge(repository, path)
-    entries.push(...(found ?? [{ path, kind: 'largeData' } as const]))
+  let share = 0
+  for (const root of roots.sort((a, b) => shareOf(a) - shareOf(b))) {
+    share += shareOf(root)
+    if (share <= 1) entries.push(...root.entries)
+    else entries.push({ path: root.path, kind: 'largeData' })
   }
   const pathsOf = (wanted: Kind): string[] =>
     entries.filter(({ kind }) => kind === wanted).map(({ path }) => path)
@@ -80,7 +86,8 @@ async function ignoredPaths(repository: string): Promise<string[]> {
   return [...paths].filter((path) => !foldersAbove(path).some((folder) => paths.has(folder)))
 }
 
-async function entriesUnlessLarge(repository: string, root: string): Promise<Entry[] | undefined> {
+/** It stops at the limit. */
+async function measure(repository: string, root: string): Promise<Root> {
   const entries: Entry[] = []
   const pending = [root]
   let bytes = 0
@@ -90,12 +97,13 @@ async function entriesUnlessLarge(repository: string, root: string): Promise<Ent
     if (stats === undefined || kind === undefined) continue
     if (kind === 'amongOutput') entries.push(...settingsIn(repository, path))
     else entries.push({ path, kind })
-    bytes += stats.size
+    if (kind === 'settings' || kind === 'code') bytes += stats.size
     if (kind === 'settings' && stats.isDirectory())
       for (const name of namesIn(join(repository, path))) pending.push(join(path, name))
-    if (pending.length > COPIED_MAX.files || bytes > COPIED_MAX.bytes) return undefined
+    if (pending.length > COPIED_MAX.files || bytes > COPIED_MAX.bytes)
+      return { path: root, entries, bytes: Infinity }
   }
-  return entries
+  return { path: root, entries, bytes }
 }
 
 function settingsIn(repository: string, folder: string): Entry[] {

@@ -5,10 +5,15 @@
  */
 
 import { basename, dirname, join } from 'node:path'
-import { git, listFiles } from '../../machine/git.ts'
+import { listFiles, textsNamed } from '../../machine/git.ts'
 import { readManifest } from '../libraries/checkout.ts'
 import type { Listing } from './commit-files.ts'
-import { type Requirements, requirementsIn, wouldResolveAgain } from './requirements.ts'
+import {
+  type Requirements,
+  requirementsIn,
+  withoutOwnVersion,
+  wouldResolveAgain,
+} from './requirements.ts'
 
 /** Texts by their paths in the repository. */
 export type Texts = Readonly<Record<string, string>>
@@ -46,40 +51,53 @@ export async function chooseLocks(
   // The lock file of one package manager must not displace that of another.
   const unlocked = manifests.filter((path) => locksBeside(path).every(isAbsent))
   const needed = manifests.filter((path) => unlocked.length > 0 || path.endsWith('package.json'))
-  const present = await listFiles(repository, ['--cached', '--others', '--exclude-standard'])
+  const present = new Set(
+    await listFiles(repository, ['--cached', '--others', '--exclude-standard']),
+  )
   const today = readTexts(
     repository,
-    needed.filter((path) => present.includes(path)),
+    needed.filter((path) => present.has(path)),
   )
   const sides = await Promise.all([commit, ...others].map((side) => textsAt(side, needed)))
   const agree = (kind: string, all: readonly Texts[]): boolean => {
     const [wanted = {}, ...rest] = all.map((texts) => requirementsOf(kind, texts))
     return !rest.some((other) => wouldResolveAgain(kind, wanted, other))
   }
-  const locksIn = (folder: string, all: readonly Texts[]): Texts =>
-    readTexts(folder, unlocked.filter((path) => agree(basename(path), all)).flatMap(locksBeside))
+  const locksIn = (folder: string, all: readonly Texts[]): Texts => {
+    const kinds = [...new Set(unlocked.map((path) => basename(path)))].filter((one) =>
+      agree(one, all),
+    )
+    return readTexts(
+      folder,
+      unlocked.filter((path) => kinds.includes(basename(path))).flatMap(locksBeside),
+    )
+  }
   const ofWorkingTree = locksIn(repository, [...sides, today])
   const npmLocks = [...commit.ids.keys()].filter((path) => NPM_LOCKS.includes(basename(path)))
   const locked = await Promise.all([commit, ...others].map((side) => textsAt(side, npmLocks)))
+  const versions = [...locked, readTexts(repository, npmLocks)].map((texts) =>
+    Object.entries(texts).map(([path, text]) => [path, withoutOwnVersion(path, text).trim()]),
+  )
   const required = [...sides, today].map((texts) => requirementsOf('package.json', texts))
   return {
     absent: manifests.flatMap(locksBeside).filter(isAbsent),
     texts: { ...ofWorkingTree, ...(firstTree && locksIn(firstTree, sides)) },
     ofWorkingTree,
-    hasSamePackages: areEqual(required) && areEqual([...locked, readTexts(repository, npmLocks)]),
+    hasSamePackages: areEqual(required) && areEqual(versions),
   }
 }
 
-/** Git's text lacks the final line break, and a working tree may have other line endings. */
+/** A working tree may have other line endings. */
 function areEqual(values: readonly object[]): boolean {
   return new Set(values.map((value) => JSON.stringify(value).replace(/\\[rn]/g, ''))).size === 1
 }
 
-async function textsAt({ location, entries }: Listing, paths: readonly string[]): Promise<Texts> {
-  const texts: Record<string, string> = {}
-  for (const { path, id } of entries.filter((entry) => paths.includes(entry.path)))
-    texts[path] = await git(location, ['cat-file', 'blob', id])
-  return texts
+async function textsAt({ location, checkout }: Listing, paths: readonly string[]): Promise<Texts> {
+  if (paths.length === 0) return {}
+  const texts = await textsNamed(location, checkout, [
+    ...new Set(paths.map((path) => basename(path))),
+  ])
+  return Object.fromEntries(paths.map((path) => [path, texts.get(path)]).filter(([, text]) => text))
 }
 
 /** `kind` is the name of the manifest, so that the packages of two languages stay apart. */

@@ -14,6 +14,27 @@ const OVERRIDES = 'all overrides'
 /** The keys of a dependency that leave its version open. */
 const USAGE = /^(?:features|default[-_]features|optional|workspace)$/
 
+/** The project's own versions, by the files that have them. The first group is the text before one. */
+const OWN_VERSIONS: readonly (readonly [RegExp, RegExp])[] = [
+  [
+    /package(?:-lock)?\.json$|shrinkwrap\.json$/,
+    /((?:^\{|"": \{)\s*"name": "[^"]*",)\s*"version": "[^"]*"/g,
+  ],
+  [/uv\.lock$/, /^()version = .*(?=\s+source = \{ (?:virtual|editable|directory))/gm],
+  [/Cargo\.lock$/, /^()version = ".*"$(?!\s+source)/gm],
+  [/Gemfile\.lock$/, /(remote: \.\s+specs:\s+\S+) \(.*\)/g],
+  [
+    /(?:pyproject|Cargo)\.toml$/,
+    /^(\[(?:project|(?:workspace\.)?package|tool\.poetry)\]\s(?:(?!\[).*\s)*?)version *=.*/gm,
+  ],
+]
+
+/** A manifest or lock file as it is after any release of the project. Any other text stays as it is. */
+export function withoutOwnVersion(path: string, text: string): string {
+  const [, version] = OWN_VERSIONS.find(([name]) => name.test(path)) ?? []
+  return version ? text.replace(version, '$1') : text
+}
+
 /** `manifests` has their texts by their paths. A manifest that is a program counts as one requirement. */
 export function requirementsIn(manifests: Readonly<Record<string, string>>): Requirements {
   const found = Object.entries(manifests).flatMap(([path, text]): [string, unknown][] => {
@@ -33,7 +54,9 @@ export function requirementsIn(manifests: Readonly<Record<string, string>>): Req
 export function packagesIn(path: string, text: string): string {
   if (/\.(?:toml|json)$/.test(path))
     return JSON.stringify(text ? requirementsIn({ [path]: text }) : {})
-  const lines = text.split('\n').map((line) => line.replace(/(?:^|\s)#.*/, '').trim())
+  const lines = withoutOwnVersion(path, text)
+    .split('\n')
+    .map((line) => line.replace(/(?:^|\s)#.*/, '').trim())
   const isCode = /setup\.\w+$|\.gemspec$/.test(path)
   const isRequirement = (line: string): boolean =>
     /require[sm]|dependency|[<>=~]=|^['"]?[\w.-]+['"]?,?$/.test(line)
@@ -41,6 +64,14 @@ export function packagesIn(path: string, text: string): string {
     .filter((line) => line !== '' && (!isCode || isRequirement(line)))
     .sort()
     .join('\n')
+}
+
+/** The exact versions that a text of any format gives right after the name of a package, sorted. */
+export function pinnedVersions(name: string, text: string): string {
+  const spelling = name.split(/[-_.]/).map(RegExp.escape).join('[-_.]')
+  const pin = `(?<![a-z\\d_-])${spelling}[\\s"',:={(@_-]*(?:version[\\s"':=]*)?v?(\\d+(?:\\.\\d+)+)`
+  const versions = text.matchAll(new RegExp(pin, 'gi')).map(([, version]) => version)
+  return [...new Set(versions)].sort().join()
 }
 
 function entriesIn(value: unknown): [string, unknown][] {

@@ -1,16 +1,14 @@
-/** Gives the checkout of a commit the author's ignored files, and shows it at the path of their folder. */
-import { existsSync, lstatSync, readlinkSync, statSync } from 'node:fs'
-import { basename, dirname, extname, isAbsolute, join, resolve } from 'node:path'
+/** Gives the checkout of a commit the author's ignored files: as copies, or through its view. */
+import { existsSync, lstatSync, statSync } from 'node:fs'
+import { basename, dirname, extname, join } from 'node:path'
 import { COMPILED } from '../../../analysis/records/executed.ts'
 import { UserError } from '../../machine/errors.ts'
 import { linkFolder } from '../../machine/files/cached-folder.ts'
 import { copyEntry } from '../../machine/files/layer.ts'
-import { isWithin } from '../../machine/files/read.ts'
-import { userCache, userHome } from '../../machine/files/user-cache.ts'
-import { makeFolder, removeLeftovers } from '../../machine/files/write.ts'
+import { removeLeftovers } from '../../machine/files/write.ts'
 import { unlessGone } from '../../machine/process-info.ts'
 import { foldersAbove } from '../../machine/tool-folders.ts'
-import { openView } from '../../machine/views/open-view.ts'
+import { outsideFiles } from '../../machine/views/view.ts'
 import { digestOf } from '../../subjects/fingerprint.ts'
 import { readManifest } from '../libraries/checkout.ts'
 import type { BuildSteps } from './build-checkout.ts'
@@ -23,8 +21,6 @@ type Side = Readonly<Record<'repository' | 'subfolder' | 'tree', string>> & {
   readonly commit: Listing
   readonly locks: Locks
   readonly ignored: IgnoredFiles
-  /** Why it gets no view. */
-  readonly obstacle?: string | undefined
   /** Ignored files and folders that it must not get. */
   readonly withheld: ReadonlySet<string>
   /** The side that this command built first. */
@@ -33,16 +29,15 @@ type Side = Readonly<Record<'repository' | 'subfolder' | 'tree', string>> & {
 
 /** Copies those of the author's ignored `paths` that the checkout lacks, and returns them. */
 export function giveFiles(side: Side, paths: readonly string[]): string[] {
-  const { tree, ignored, locks, withheld, obstacle } = side
+  const { tree, ignored, locks, withheld } = side
   return paths.filter((path) => {
     const copy = join(ignored.copies, path)
     if (withheld.has(path) || locks.absent.includes(path) || !isFree(tree, path)) return false
-    // Only a view keeps a build from writing through such a link.
-    if (obstacle !== undefined && leadsOut(ignored.copies, path)) return false
+    // A link to installed packages counts as those packages.
+    if (basename(path) === 'node_modules' && !locks.hasSamePackages) return false
     if (copyEntry(copy, join(tree, path))) return true
     throw new UserError(`${copy} was deleted during the comparison`, {
-      suggestion:
-        'Keep the build and the members from deleting the folders of swimbench in TMPDIR.',
+      suggestion: 'Keep the build and the members from deleting the cache of swimbench.',
     })
   })
 }
@@ -80,25 +75,9 @@ function isBelow(tree: string, path: string): boolean {
   )
 }
 
-export function leadsOut(folder: string, path: string): boolean {
-  const target = unlessGone('.', () => readlinkSync(join(folder, path)))
-  return isAbsolute(target) || !isWithin(folder, resolve(folder, dirname(path), target))
-}
-
-/** The targets of the links among `paths` that lead out of `folder`, as they are if that is shown `at` a path. */
-export function linksOut(folder: string, paths: Iterable<string>, at: string = folder): string[] {
-  return [...paths]
-    .filter((path) => leadsOut(folder, path))
-    .map((path) => resolve(at, dirname(path), readlinkSync(join(folder, path))))
-}
-
-/** Returns the author's paths that the view shows. Throws `NoViewError` if the checkout has to stay a plain one. */
-export async function openSideView(
-  side: Side,
-  outside: readonly string[],
-  steps: BuildSteps,
-): Promise<string[]> {
-  const { repository, subfolder, tree, commit, locks, first, ignored, withheld } = side
+/** Returns the author's paths that the side's view is to show. */
+export async function prepareView(side: Side, steps: BuildSteps): Promise<string[]> {
+  const { subfolder, tree, commit, locks, first, ignored, withheld } = side
   const mustInstall =
     !locks.hasSamePackages || hasInstallScript(readManifest(tree, join(subfolder, 'package.json')))
   const shown = [...ignored.packages, ...ignored.cargoTargets, ...ignored.largeData]
@@ -111,74 +90,43 @@ export async function openSideView(
     if (!ignored.cargoTargets.includes(path) && isFree(tree, path) && existsSync(compiled))
       await steps.run({ doing: 'copying' }, 'cp', ['-a', '--reflink=auto', compiled, path])
   }
-  const links = [
-    ...linksOut(tree, commit.ids.keys(), repository),
-    ...linksOut(ignored.copies, [...ignored.settings, ...ignored.code], repository),
-  ]
-  await openView(repository, tree, {
-    shown: shown.map((path) => join(repository, path)),
-    outside: [...links, ...outside],
-    shared: await toolCaches(commit.ids),
-  })
-  // The adapter is loaded from the layer, and Node looks for its packages in the folders above that.
+  return shown
+}
+
+/** The adapter is loaded from the layer of a view, and Node looks for its packages in the folders above that. */
+export async function linkPackages({ repository, subfolder, tree }: Side): Promise<void> {
   const packages = [subfolder, '']
     .map((folder) => join(repository, folder, 'node_modules'))
     .find(existsSync)
   if (packages !== undefined) await linkFolder(packages, join(dirname(tree), 'node_modules'))
-  return shown
 }
 
-/** These find a file by its content or by a released version, so one side cannot hand the other a wrong one. */
-async function toolCaches(ids: Ids): Promise<string[]> {
-  const { GOCACHE, GOMODCACHE, GOPATH, CARGO_HOME } = process.env
-  const [home, caches] = [userHome(), dirname(userCache())]
-  const byType = {
-    '.go': [
-      GOCACHE || join(caches, 'go-build'),
-      GOMODCACHE || join(GOPATH?.split(':')[0] || join(home, 'go'), 'pkg/mod'),
-    ],
-    '.rs': ['registry', 'git'].map((name) => join(CARGO_HOME || join(home, '.cargo'), name)),
-  }
-  const types = new Set([...ids.keys()].map((path) => extname(path)))
-  const needed = Object.entries(byType)
-    .flatMap(([type, folders]) => (types.has(type) ? folders : []))
-    .filter(isAbsolute)
-  // The tool would make them too. If we may not, it says so itself.
-  await Promise.allSettled(needed.map(makeFolder))
-  return [...needed, join(home, '.npm/_cacache'), join(caches, 'pip')]
-}
-
-/** Cargo would take what the author has compiled since the checkout for the output of the side's own source. */
+/**
+ * Cargo would take what the author has compiled since the checkout for the output of the side's own source. It locks each folder that
+ * it builds in, so the view's files tell which those are outside the project. `shown` has those inside it.
+ */
 export async function targetsBuiltSince(
   sinceMs: number,
-  repository: string,
-  targets: readonly string[],
+  tree: string,
+  shown: readonly string[],
 ): Promise<string[]> {
   const { globSync } = await import('tinyglobby')
+  const locks = globSync('**/.cargo{,-*}-lock', { cwd: outsideFiles(tree), dot: true })
+  const targets = new Set([...shown, ...locks.map((path) => join('/', path, '../..'))])
   // Cargo 1.100 has each crate's file below `build`. Earlier versions have them in `deps`.
   const patterns = ['{*,*/*}/*.d', '{*,*/*}/build/*/*/out/*.d']
-  return targets.filter((target) =>
-    globSync(patterns, { cwd: join(repository, target), absolute: true }).some(
+  return [...targets].filter((cwd) =>
+    globSync(patterns, { cwd, absolute: true }).some(
       (path) => unlessGone(0, () => statSync(path).mtimeMs) >= sinceMs,
     ),
   )
 }
 
-/** Keeps the tools that go by paths from mixing up the author's folder and its views, which all have one path. */
+/** Go's cache does not see a C header outside its package, and all views have one path. It does see the flags. */
 export function variablesInView(ids: Ids): Record<string, string> {
-  const extended = (name: string, word: string): Record<string, string> => ({
-    [name]: `${process.env[name] ?? ''} ${word}`.trim(),
-  })
-  const paths = [...ids.keys()]
-  const goFolders = new Set(paths.filter((path) => path.endsWith('.go')).map(dirname))
+  const goFolders = new Set([...ids.keys()].filter((path) => path.endsWith('.go')).map(dirname))
   const headers = [...ids].filter(([path]) => path.endsWith('.h') && !goFolders.has(dirname(path)))
-  return {
-    // A daemon would serve the next build from the view in which it started.
-    ...(paths.some((path) => /\.gradle(?:\.kts)?$/.test(path)) &&
-      extended('GRADLE_OPTS', '-Dorg.gradle.daemon=false')),
-    // Go's cache does not see a C header outside its package, but it does see the flags.
-    ...(goFolders.size > 0 &&
-      headers.length > 0 &&
-      extended('CGO_CPPFLAGS', `-DSWIMBENCH_HEADERS=${digestOf(headers)}`)),
-  }
+  if (goFolders.size === 0 || headers.length === 0) return {}
+  const flag = `-DSWIMBENCH_HEADERS=${digestOf(headers)}`
+  return { CGO_CPPFLAGS: `${process.env['CGO_CPPFLAGS'] ?? ''} ${flag}`.trim() }
 }

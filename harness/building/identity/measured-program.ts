@@ -20,6 +20,9 @@ import { essenceOf } from './same-code.ts'
 const authorsProgram = z.object({
   /** Absent unless the command names a compiled program. */
   program: z.string().optional(),
+  /** What another version stamp leaves as it is, and the stamps. */
+  unstamped: z.string().optional(),
+  stamps: z.string().optional(),
   /** Absent if a source file is newer than the program, which may then be that of other source. */
   source: z.string().optional(),
 })
@@ -38,6 +41,8 @@ const BUILD_FILE =
   /(?:^|\/)(?:\w*[Mm]akefile|CMakeLists\.txt|meson\.build|Cargo\.toml|go\.mod|pom\.xml)$|\.gradle(?:\.kts)?$/
 /** Of Go's build information, these lines change with every commit, and this variable is set in views. */
 const GO_STAMP = /^(?:mod\t|build\t(?:vcs|DefaultGODEBUG|CGO_CPPFLAGS))/
+/** A version, a commit, a date or a time of day, with what `git describe` adds. */
+const STAMP = /(?:v?\d+\.\d+\.\d+|[0-9a-f]{7,40})[\w.+-]*|\d\d:\d\d:\d\d|\d{4}-\d\d-\d\d|-dirty/g
 
 /** Never throws, because the run is over, and a comparison can do without this. */
 export async function keepMeasuredProgram(folder: string, start: string): Promise<void> {
@@ -68,7 +73,7 @@ export async function currentProgram(folder: string, start: string): Promise<Aut
   const sources = (await sourceFiles(repository)).map((name) => join(repository, name))
   const isCurrent = newestMs(sources) <= newestMs(files)
   return {
-    program: await programDigest(start, folder),
+    ...(await describeProgram(start, folder)),
     ...(isCurrent && { source: await sourceDigest(repository) }),
   }
 }
@@ -77,18 +82,38 @@ export async function currentProgram(folder: string, start: string): Promise<Aut
  * Two builds of one source at one path have the same digest. Go also embeds the state of git, so its digest covers only how it was
  * built, and begins with `go `. `inSide` gives a side's file for one of the author's.
  */
-export async function programDigest(
+export async function describeProgram(
   start: string,
   folder: string,
   inSide: (path: string) => string = (path) => path,
-): Promise<string | undefined> {
+): Promise<AuthorsProgram> {
   const files = await compiledFiles(start, folder, inSide)
   const settings = files.map(goSettings)
-  if (files.length === 0) return undefined
-  if (settings.every((lines) => lines.length > 0)) return `go ${digestOf(settings)}`
-  const digests: string[] = []
-  for (const path of files) digests.push(digestOf(await essenceOf(path)))
-  return digestOf(digests.sort())
+  if (files.length === 0) return {}
+  if (settings.every((lines) => lines.length > 0)) return { program: `go ${digestOf(settings)}` }
+  const parts: string[][] = []
+  for (const path of files) parts.push(await stampedParts(path))
+  const [program, unstamped, stamps] = [0, 1, 2].map((at) =>
+    digestOf(parts.map((one) => one[at]).sort()),
+  )
+  return { program, unstamped, stamps }
+}
+
+export function isSameProgram(one: AuthorsProgram, other: AuthorsProgram): boolean {
+  return (
+    one.program === other.program ||
+    (one.stamps !== other.stamps && one.unstamped === other.unstamped)
+  )
+}
+
+/** The file, the part that no stamp changes, and its stamps. A longer stamp moves addresses, so only the size of machine code stays. */
+async function stampedParts(path: string): Promise<string[]> {
+  const essence = await essenceOf(path)
+  using elf = ElfFile.open(path)
+  if (elf === undefined)
+    return [essence, essence.match(/^\S+\.class \d+$/gm) ?? essence, essence].map(digestOf)
+  const data = ['.rodata', '.data'].map((name) => elf.section(name).toString('latin1')).join()
+  return [essence, elf.sections.get('.text')?.size, data.match(STAMP)].map(digestOf)
 }
 
 /** Covers the code and the build files of a working tree, or of a checkout before its build. */
@@ -158,10 +183,16 @@ function goSettings(path: string): string[] {
   // Built from files by their names, a program lists its own module as a dependency.
   const [, own] = lines.find((line) => line.startsWith('mod\t'))?.split('\t') ?? []
   const isOwn = (line: string): boolean => own === undefined && /^dep\t.*\t\(devel\)/.test(line)
-  const settings = lines.filter((line) => !GO_STAMP.test(line) && !isOwn(line))
+  const settings = lines
+    .filter((line) => !GO_STAMP.test(line) && !isOwn(line))
+    .map((line) => (line.includes('-ldflags') ? line.replace(STAMP, '') : line))
   // `-trimpath` also hides the flags of cgo and of the linker. Unlike addresses, this size does not depend on git's stamp.
   const hidesFlags = lines.includes(TRIMPATH)
   return hidesFlags
-    ? [...settings, String(elf?.sections.get('.text')?.size), ...(elf ? linkedStrings(elf) : [])]
+    ? [
+        ...settings,
+        String(elf?.sections.get('.text')?.size),
+        ...(elf ? linkedStrings(elf) : []).map((text) => text.replace(STAMP, '')),
+      ]
     : settings
 }

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto'
 import { createReadStream, existsSync } from 'node:fs'
 import { findPackageJSON } from 'node:module'
 import { dirname, join } from 'node:path'
+import { confine } from '../../machine/confinement/confine.ts'
 import { type DoctorCheck, doctorCheck, type Machine } from '../../machine/doctor/doctor-check.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
@@ -56,6 +57,7 @@ export async function buildMember(
   await cachedFolder(folder, async ({ output, scratch }) => {
     for (const [from, files] of memberFiles(library)) await copyFiles(from, scratch, files)
     await writeWhole(output, COMPILER_FILE, compiler ?? '')
+    await using _confined = await confineCommit(library, source, scratch)
     await withProgress(
       `${library.name} ${version}${checked ? ` with ${checks.name}` : ''}`,
       note,
@@ -64,6 +66,21 @@ export async function buildMember(
   })
   const checkout = source.from === 'checkout' ? source.folder : undefined
   return { folder, version, checkout, ...(checked && { checks: checks.name }) }
+}
+
+async function confineCommit(
+  library: Library,
+  source: Source,
+  tree: string,
+): Promise<AsyncDisposable | undefined> {
+  if (
+    source.from !== 'checkout' ||
+    !source.folder.match(COMMIT_CHECKOUT) ||
+    !library.toolchain.runsSource
+  )
+    return undefined
+  const caches = [join(userCache(), 'cargo-target')]
+  return await confine({ repository: process.cwd(), tree, files: library.files, caches })
 }
 
 /** Whether the pinned version can be run, for `doctor`. Builds and downloads nothing. */
@@ -113,7 +130,7 @@ async function cachePath(library: Library, source: Source, compiler?: string): P
     source.from === 'checkout' && (await digestsOfCheckout(library, source.folder)),
     // An executable embeds the path of its source. Builds of commits have paths of one length, and can be compared byte by byte.
     ...(source.from === 'checkout' && source.folder.match(COMMIT_CHECKOUT)
-      ? ['commit', await surroundingsOfCommit(library)]
+      ? ['confined commit', await surroundingsOfCommit(library)]
       : []),
     ...(compiler === undefined ? [] : [compiler]),
   ]

@@ -9,6 +9,7 @@ import type { Toolchain } from './toolchain.ts'
 
 export const cargo: Toolchain = {
   name: 'Rust',
+  runsSource: true,
   async findVersion(machine) {
     // Builds run outside the user's folder, so a rust-toolchain.toml there does not apply.
     const [rustc, manager] = await Promise.all([

@@ -11,7 +11,7 @@ import { unlessGone } from '../../machine/process-info.ts'
 import { toolFoldersAmong } from '../../machine/tool-folders.ts'
 
 /** The random part of the temporary path at which a library's commit is built. */
-export const COMMIT_CHECKOUT: RegExp = /swimbench-\w{6}\/tree/g
+export const COMMIT_CHECKOUT: RegExp = /(?:swimbench-\w{6}\/)+tree/g
 
 /** Version control, build output and swimbench's own results. */
 const NOT_SOURCE = [

@@ -10,6 +10,7 @@ import type { Toolchain } from './toolchain.ts'
 export const python: Toolchain = {
   name: 'Python',
   isRuntime: true,
+  runsSource: true,
   findVersion: async (machine) =>
     versionIn((await machine.run('python3', ['--version']))?.text ?? ''),
   async missingTool(machine) {

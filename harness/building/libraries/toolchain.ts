@@ -3,6 +3,8 @@ import type { Machine } from '../../machine/doctor/doctor-check.ts'
 
 export interface Toolchain {
   readonly name: string
+  /** A build runs code of the library, such as `build.rs`, so that of a commit is confined. */
+  readonly runsSource?: true
   /** The run-time checks of a checked build, if the toolchain has any. */
   readonly checks?: {
     readonly name: string

@@ -1,14 +1,16 @@
 /** Derives the Cargo build of an executable. It is no wider than the author's, which may not have fetched the crates of other packages. */
-import { existsSync, globSync } from 'node:fs'
+import { existsSync, globSync, lstatSync } from 'node:fs'
 import { basename, join, relative, resolve } from 'node:path'
 import { shellWord } from '../../../analysis/formatting/shell-word.ts'
+import { withAncestors } from '../../machine/files/read.ts'
+import { userHome } from '../../machine/files/user-cache.ts'
 import {
   defaultBinary,
   packageName,
   readCargoManifest,
   tableOf,
 } from '../libraries/cargo-manifest.ts'
-import { cargoTargetsOutside } from './cargo-targets.ts'
+import { readManifest } from '../libraries/checkout.ts'
 
 /** As in `target/release/NAME`, with an optional target triple, and `examples/` before the name. */
 const CARGO_OUTPUT = /(?:^|\/)target\/(?:(\w+(?:-\w+){2,3})\/)?([\w-]+)\/(examples\/)?([^/]+)$/
@@ -25,7 +27,6 @@ export function cargoBuild(executable: string, root: string): string | undefined
   const [crate, target] = [relative(root, home), join(home, 'target')]
   const isWorkspace = 'workspace' in readCargoManifest(home)
   const selected = isWorkspace && packageFor(name, home, join(target, triple ?? '', profile))
-  const isTargetMoved = cargoTargetsOutside(target, root, [home], []).length > 0
   return [
     'cargo build',
     ...(selected ? [`-p ${shellWord(selected)}`] : []),
@@ -38,8 +39,28 @@ export function cargoBuild(executable: string, root: string): string | undefined
       ? [`--bin ${shellWord(name)}`]
       : []),
     ...(crate === '' ? [] : [`--manifest-path ${shellWord(join(crate, 'Cargo.toml'))}`]),
-    ...(isTargetMoved ? [`--target-dir ${shellWord(join(crate, 'target'))}`] : []),
+    ...(isTargetMoved(home) ? [`--target-dir ${shellWord(join(crate, 'target'))}`] : []),
   ].join(' ')
+}
+
+/** Whether Cargo is set to build this crate elsewhere than in its `target`. */
+function isTargetMoved(crate: string): boolean {
+  const {
+    CARGO_HOME = join(userHome(), '.cargo'),
+    CARGO_TARGET_DIR,
+    CARGO_BUILD_TARGET_DIR,
+  } = process.env
+  const folders = [...withAncestors(crate).map((folder) => join(folder, '.cargo')), CARGO_HOME]
+  const settings = folders.flatMap((one) =>
+    ['config', 'config.toml'].map((name) => readManifest(one, name)),
+  )
+  const isLink = lstatSync(join(crate, 'target'), { throwIfNoEntry: false })?.isSymbolicLink()
+  return Boolean(
+    CARGO_TARGET_DIR ||
+      CARGO_BUILD_TARGET_DIR ||
+      isLink ||
+      /^[^#\n]*target-dir\s*=/m.test(settings.join('\n')),
+  )
 }
 
 /** The same command with the executable in place of `cargo run`. Undefined for other commands, and if that is unknown. */

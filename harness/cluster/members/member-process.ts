@@ -1,5 +1,6 @@
 /** A process that hosts members, with one interface for local and remote processes. */
 import { type Exit, startCommand } from '../../machine/command.ts'
+import { watchDenials } from '../../machine/confinement/denied-write.ts'
 import type { CommandLine } from '../../machine/namespaces.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 
@@ -48,6 +49,8 @@ export const startHere: StartProgram = async ({ file, args, ...place }, environm
     runsAs: 'member',
   } as const
   const command = await startCommand(file, args, options)
+  const watch = watchDenials(place.cwd)
+  if (watch !== undefined) command.readStderr(watch)
   return {
     pid: command.pid,
     exited: command.exited,
@@ -62,7 +65,10 @@ export const startHere: StartProgram = async ({ file, args, ...place }, environm
     },
     readStderr: (listener) => command.readStderr(listener),
     async *lines() {
-      for await (const text of command.lines()) yield { text, atNs: nowNs() }
+      for await (const text of command.lines()) {
+        yield { text, atNs: nowNs() }
+        watch?.(text)
+      }
       // The exit can be noticed before the last of stderr has been read.
       await command.exited
       await command.lastWords()

@@ -48,26 +48,3 @@ export function copyEntry(from: string, to: string): boolean {
     throw writeFailure(to, error)
   }
 }
-
-/**
- * Shell functions for `views/open-view.ts`.
- * Each mount is prepared in `mounts/NUMBER` while its source can still be seen, and is then moved to its place. Those paths are
- * relative, because a move may cover the working directory. Descriptors stand for paths, because mount options cannot hold every one.
- * The kernel gives a folder in `work` no rights, which would make `rm -r` fail.
- */
-export const MOUNT_FUNCTIONS: string = `
-bind() { mkdir -p mounts/$1; mount -nc --bind "$2" mounts/$1; }
-read_only() {
-  mkdir -p mounts; test -e mounts/$1 || : >mounts/$1
-  mount -nc --bind "$2" mounts/$1; mount -n -o remount,bind,ro mounts/$1
-}
-overlay() {
-  mkdir -p mounts/$1 work/$1 "$3"
-  options=lowerdir=/proc/self/fd/3,upperdir=/proc/self/fd/4,workdir=work/$1,userxattr
-  if mount -nc -t overlay view -o $options mounts/$1 3<"$2" 4<"$3"; then chmod 700 work/$1/work; else read_only $1 "$2"; fi
-}
-for_git() {
-  mkdir -p mounts/$1; mount -nc -t tmpfs view mounts/$1; mkdir mounts/$1/folder mounts/$1/empty
-  mount -nc -t overlay view -o lowerdir=mounts/$1/empty:/proc/self/fd/3,userxattr mounts/$1/folder 3<"$2"
-}
-move() { test -e "$2" || install -D /dev/null "$2"; mount -nc --move mounts/$1 "$2"; }`

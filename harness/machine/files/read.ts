@@ -3,9 +3,16 @@
  * read as one string has a size limit.
  */
 
-import { constants, createReadStream, existsSync, statSync } from 'node:fs'
+import {
+  accessSync,
+  constants,
+  createReadStream,
+  existsSync,
+  realpathSync,
+  statSync,
+} from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
-import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
 import { text as readAll } from 'node:stream/consumers'
 import { gunzipSync } from 'node:zlib'
 import { formatBytes } from '../../../analysis/formatting/format.ts'
@@ -61,6 +68,20 @@ export async function* linesIn(path: string): AsyncGenerator<string, void> {
 
 export function isRegular(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isFile() === true
+}
+
+export function isWritable(path: string): boolean {
+  try {
+    accessSync(path, constants.W_OK)
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** Resolves the links in an absolute path, which need not exist. */
+export function realPath(path: string): string {
+  return existsSync(path) ? realpathSync(path) : join(realPath(dirname(path)), basename(path))
 }
 
 /** The first four bytes of a regular file, which tell its type. Empty if it cannot be read. */

@@ -6,12 +6,12 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { findProgram } from '../command.ts'
+import { SYS_PRCTL } from '../confinement/landlock.ts'
 import type { Machine } from '../doctor/doctor-check.ts'
 import { thisMachine } from '../doctor/examine.ts'
 import type { CommandLine } from '../namespaces.ts'
 import { hasCapability, ptraceScope } from './restrictions.ts'
 
-const SYS_PRCTL: Readonly<Record<string, number>> = { x64: 157, arm64: 167 }
 const PR_SET_PTRACER = 0x5961_6d61
 
 /**

@@ -1,16 +1,19 @@
 /**
- * A view shows a layer at the path of a folder, and keeps what is written to the author's other folders to itself. Several views
+ * A view shows a layer at the path of a folder, and cannot write to the author's files. Several views
  * of one folder share its path, so this process names a view's files by the path of its layer. A command whose working directory
  * is in a layer runs in its view (`command.ts`), and `onDisk` says where a file of a view can be read.
  */
-import { existsSync, lstatSync, readdirSync, readlinkSync } from 'node:fs'
+import { lstatSync, readlinkSync } from 'node:fs'
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
+import type { Launch } from '../confinement/confinement.ts'
 import { isWithin } from '../files/read.ts'
 import { unlessGone } from '../process-info.ts'
 
 export type View = {
   readonly folder: string
   readonly layer: string
+  /** The author's files that it shows read-only. An empty file of its own may lie below each. */
+  readonly lent: ReadonlySet<string>
   /** Leads to the mounted view from outside it. `realpath` and git would resolve it to `folder`. */
   readonly mounted: string
   /** The file of its mount namespace, and the kernel's name for that. */
@@ -18,11 +21,6 @@ export type View = {
   readonly namespaceName: string
   /** The file of the user namespace from which all views are entered. Root needs none. */
   readonly userNamespace: string | undefined
-}
-
-type Launch = {
-  readonly words: readonly string[]
-  readonly variables: Readonly<Record<string, string | undefined>>
 }
 
 const views: View[] = []
@@ -56,18 +54,6 @@ export function outsideFiles(layer: string): string {
   return join(dirname(layer), 'installed')
 }
 
-/** Whether a program in the view has changed or deleted a file that exists outside the folder. True if it has deleted the evidence. */
-export function hasReplacedFiles(layer: string): boolean {
-  const written = outsideFiles(layer)
-  return unlessGone(true, () =>
-    readdirSync(written, { recursive: true, withFileTypes: true }).some(
-      (entry) =>
-        !entry.isDirectory() &&
-        existsSync(join('/', relative(written, entry.parentPath), entry.name)),
-    ),
-  )
-}
-
 function throughView(view: View, path: string): string {
   return join(view.mounted, relative(view.layer, path))
 }
@@ -79,10 +65,11 @@ export function onDisk(path: string, view: View | undefined = viewAround(path)):
   const own = inLayer(view, path)
   if (!isWithin(view.layer, own)) {
     const written = join(outsideFiles(view.layer), path)
-    return statsOf(written)?.isDirectory() === false ? written : path
+    return statsOf(written)?.isDirectory() === false && !view.lent.has(path) ? written : path
   }
-  if (statsOf(own) || !statsOf(throughView(view, own))) return own
-  return join(view.folder, relative(view.layer, own))
+  const authors = join(view.folder, relative(view.layer, own))
+  if (view.lent.has(authors)) return authors
+  return statsOf(own) || !statsOf(throughView(view, own)) ? own : authors
 }
 
 /**

@@ -23,8 +23,10 @@ import {
   readCommitFiles,
 } from '../../building/checkout/commit-files.ts'
 import { onlyInstalls } from '../../building/checkout/npm-packages.ts'
+import { withoutOwnVersion } from '../../building/checkout/requirements.ts'
 import type { Revision } from '../../building/checkout/revision.ts'
 import { readManifest } from '../../building/libraries/checkout.ts'
+import { confine } from '../../machine/confinement/confine.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { removeUnlessUsed, useEntry } from '../../machine/files/cache-use.ts'
 import { holdsMovedRepository } from '../../machine/files/ownership.ts'
@@ -176,7 +178,10 @@ async function cachedBuild(
   }
   // Removes what an earlier attempt left.
   await removeFolder(folder)
-  const make = (steps: BuildSteps) => compile(steps, tree, cache)
+  const make = async (steps: BuildSteps): Promise<string> => {
+    await using _confined = await confine({ repository, tree, files: ['package.json'] })
+    return await compile(steps, tree, cache)
+  }
   await buildCheckout(repository, revision, { folders, node: 'harness', make }, options)
   return tree
 }
@@ -213,7 +218,8 @@ async function install(steps: BuildSteps, tree: string, cache: string): Promise<
     // Only swimbench's own build is known not to write into linked files.
     const flags = omitted.length > 0 && process.platform === 'linux' ? '-al' : '-a'
     const failure = `the packages of ${name} could not be copied`
-    await steps.run({ doing, failure }, 'cp', [flags, modules, tree])
+    // A confined program could not link to another build's files.
+    await steps.run({ doing, failure }, 'cp', [flags, modules, tree], cache)
     return installed
   }
   // npm installs the locked versions of the packages that remain.
@@ -241,10 +247,8 @@ function unusedPackages(tree: string): string[] {
 
 /** The project's own version is left out, so that a release shares the packages of its parent. */
 function installDigest(tree: string, variant: unknown): string {
-  const withoutVersion = (text: string) =>
-    text.replace(/(^\{|"": \{)(\s*"name": "[^"]*",)\s*"version": "[^"]*"/g, '$1$2')
   const locks = ['package-lock.json', 'npm-shrinkwrap.json', '.npmrc'].map((name) =>
-    withoutVersion(readManifest(tree, name)),
+    withoutOwnVersion(name, readManifest(tree, name)),
   )
   return digestOf([process.version, variant, locks])
 }

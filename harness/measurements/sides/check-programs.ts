@@ -7,13 +7,13 @@ import { findingsOfLastRun } from '../../../analysis/metrics/commit-settings.ts'
 import { CODE_FILE, type ExecutedFile } from '../../../analysis/records/executed.ts'
 import type { BuildOptions } from '../../building/checkout/build-checkout.ts'
 import type { Project } from '../../building/checkout/build-project.ts'
-import { refuseStaleCode } from '../../building/checkout/stale-inputs.ts'
 import {
   type AuthorsProgram,
   changedVariables,
   currentProgram,
+  describeProgram,
+  isSameProgram,
   measuredProgram,
-  programDigest,
   sourceDigest,
 } from '../../building/identity/measured-program.ts'
 import { readManifest } from '../../building/libraries/checkout.ts'
@@ -21,9 +21,10 @@ import { maskCommand } from '../../machine/credentials.ts'
 import { UserError } from '../../machine/errors.ts'
 import { isWithin } from '../../machine/files/read.ts'
 import { viewAround } from '../../machine/views/view.ts'
-import { areIdentical, changedInputs, changedPaths, haveSameOutput } from './identical-builds.ts'
+import { areIdentical, changedPaths, haveSameOutput } from './identical-builds.ts'
 import { findSharedState } from './shared-state.ts'
 import type { Build, Builds } from './side.ts'
+import { judgeAuthorsCode } from './stale-code.ts'
 
 const GIVE_BUILD =
   "Add --build with the command that you use, such as --build 'make'. It is remembered for this folder."
@@ -41,12 +42,12 @@ export async function checkPrograms(
   if (base.revision.checkout === candidate.revision.checkout || (await areIdentical(builds)))
     return builds
   refuseAuthorsFiles(builds, repository)
-  refuseStaleCode([base.inputs ?? [], candidate.inputs ?? []].flat(), changedInputs(builds))
+  const unused = judgeAuthorsCode(builds)
   const saved = findSharedState(builds)
   if (saved !== undefined) {
     refuseUnmeasured(
       `the candidate would use ${saved}, which the base has saved`,
-      'Delete that file, and let the members keep their state in the project or in {dataDir}.',
+      'Delete that file, and let the members keep their state in the project, in TMPDIR or in {dataDir}.',
     )
   }
   const folder = join(repository, subfolder)
@@ -59,7 +60,7 @@ export async function checkPrograms(
   // A build in a plain checkout may lack an ignored go.work, even with the author's own command.
   const theirs = isDerived || (isGo && !hasViews) ? references.filter(({ program }) => program) : []
   const isConfirmed = (one: AuthorsProgram): boolean =>
-    ours.some(({ program }) => program === one.program)
+    ours.some((side) => isSameProgram(side, one))
   const build = maskCommand(candidate.source?.buildCommand ?? '')
   const remedy = hasViews ? GIVE_BUILD : `${GIVE_BUILD}\n${ALLOW_VIEWS}`
 
@@ -86,8 +87,9 @@ export async function checkPrograms(
   }
   const findings = findingsOfLastRun(unlikeRun)
   for (const { message, advice } of findings) observer.note(`Warning: ${message}. ${advice}`)
-  if (!candidate.executed || findings.length === 0) return builds
-  return { base, candidate: { ...candidate, executed: { ...candidate.executed, unlikeRun } } }
+  if (!candidate.executed) return builds
+  const added = { ...(findings.length > 0 && { unlikeRun }), ...(unused && { unused }) }
+  return { base, candidate: { ...candidate, executed: { ...candidate.executed, ...added } } }
 }
 
 async function describeSide({ source, files }: Build, project: Project): Promise<AuthorsProgram> {
@@ -95,7 +97,7 @@ async function describeSide({ source, files }: Build, project: Project): Promise
   const tree = source?.tree ?? ''
   const inSide = (path: string): string => join(tree, relative(repository, path))
   return {
-    program: await programDigest(start, join(repository, subfolder), inSide),
+    ...(await describeProgram(start, join(repository, subfolder), inSide)),
     source: await sourceDigest(tree, files?.ids.keys()),
   }
 }

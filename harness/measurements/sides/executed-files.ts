@@ -18,6 +18,8 @@ import {
 } from '../../building/checkout/commit-files.ts'
 import { contentOf } from '../../building/identity/program-content.ts'
 import { isOfVirtualEnvironment } from '../../building/project/project-build.ts'
+import { confinementAround } from '../../machine/confinement/confinement.ts'
+import { denialOf } from '../../machine/confinement/denied-write.ts'
 import { LastingError, UserError } from '../../machine/errors.ts'
 import { copyFiles } from '../../machine/files/cached-folder.ts'
 import { isCompiledFile, isRegular, isWithin } from '../../machine/files/read.ts'
@@ -37,6 +39,8 @@ export type Inspected = Pick<Observation, 'startFailure' | 'neverReady'> & {
   readonly program: Subject['program'] & Pick<MeasuredProgram, 'confirmFiles'>
   readonly executed: Executed
   readonly files?: CommitFiles
+  /** The absolute paths of all that a member has run or read. */
+  readonly loaded: readonly string[]
   /** Something that it runs has been replaced since it was built. */
   readonly isOutdated: boolean
   /** A member was started, and became ready. */
@@ -78,6 +82,7 @@ export async function inspectSide(
     ...(built
       ? await describe(files, isObserved, subject, built)
       : { executed: { files: files.flatMap((file) => (file.isStarted ? outside(file) : [])) } }),
+    loaded: files.map(({ path }) => path),
     isOutdated: files.some(({ path }) => built && isReplaced(path, built)),
     isObserved,
     startFailure,
@@ -103,6 +108,13 @@ export async function inspectSide(
 
 /** Members may ignore a write that fails. And the folders that are too large to copy change with the author's. */
 async function confirmFiles(files: readonly SeenFile[], built: BuiltProject): Promise<void> {
+  const { denied } = confinementAround(built.tree) ?? {}
+  if (denied !== undefined) {
+    const { reason, remedy } = denialOf(denied)
+    throw new LastingError(`a member cannot work as it does for you, because ${reason}`, {
+      suggestion: remedy,
+    })
+  }
   await refuseFullDisk(built.tree).catch(({ message, suggestion }: UserError) => {
     throw new LastingError(message, { suggestion })
   })

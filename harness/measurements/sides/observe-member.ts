@@ -4,7 +4,7 @@ import { lstatSync, readlinkSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
-import { interruptedBuild } from '../../building/checkout/build-checkout.ts'
+import { interruptedBuild, UnmeasurableError } from '../../building/checkout/build-checkout.ts'
 import { isMemberSource } from '../../building/checkout/commit-files.ts'
 import { startFailure } from '../../building/checkout/failure-lines.ts'
 import { watchReads } from '../../building/checkout/file-reads.ts'
@@ -13,6 +13,7 @@ import { mentionsEvents } from '../../cluster/adapted/event-code.ts'
 import { READY_DEADLINE_MS } from '../../cluster/processes/launched-process.ts'
 import { readKept } from '../../cluster/recipe/kept-recipes.ts'
 import type { Needs } from '../../cluster/recipe/recipe.ts'
+import { denialIn } from '../../machine/confinement/denied-write.ts'
 import { maskOutput } from '../../machine/credentials.ts'
 import { messageOf, type UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
@@ -24,6 +25,7 @@ import { pathsAmong } from '../../subjects/fingerprint.ts'
 import { speaksContract } from '../../subjects/from-adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { EVENT_WAIT_MS } from '../../subjects/observed-command.ts'
+import { sampleCommand } from '../../subjects/sample-command.ts'
 import type { Subject } from '../../subjects/subject.ts'
 import { startFirstMember } from './base-recipe.ts'
 
@@ -114,7 +116,14 @@ export async function observeMember(
     return { started: commands, loaded }
   } catch (error) {
     if (signal.aborted) throw interruptedBuild(error)
-    return { startFailure: startFailure(maskOutput(messageOf(error)), maskOutput(output())) }
+    const said = maskOutput(output())
+    const denial =
+      tree && denialIn(said.replace(/^# .*/gm, ''), sampleCommand(program, protocol).cwd ?? tree)
+    if (denial)
+      throw new UnmeasurableError(`a member does not start, because ${denial.reason}`, {
+        suggestion: denial.remedy,
+      })
+    return { startFailure: startFailure(maskOutput(messageOf(error)), said) }
   }
 }
 

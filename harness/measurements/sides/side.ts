@@ -13,23 +13,27 @@ import {
   type ProjectOptions,
 } from '../../building/checkout/build-project.ts'
 import { checkOut, describeMissing } from '../../building/checkout/check-out.ts'
+import { untilCommandEnds } from '../../building/checkout/command-scope.ts'
 import { type CommitFiles, readCommitFiles } from '../../building/checkout/commit-files.ts'
+import { requireOwnPackages } from '../../building/checkout/own-packages.ts'
 import {
   describeRevision,
   type Revision,
   restoreSnapshot,
   revisionOfSide,
 } from '../../building/checkout/revision.ts'
-import { type Inputs, inputsOf, requireOwnPackages } from '../../building/checkout/stale-inputs.ts'
 import { surroundingsOf } from '../../building/identity/surroundings.ts'
 import { unbuiltInputs } from '../../building/identity/unbuilt-inputs.ts'
 import { placeOfCommand } from '../../building/project/build-of-run.ts'
 import { ignoredProgram, isOfVirtualEnvironment } from '../../building/project/project-build.ts'
 import type { Needs } from '../../cluster/recipe/recipe.ts'
+import { confine } from '../../machine/confinement/confine.ts'
+import { confinementAround, UNCONFINED_ADVICE } from '../../machine/confinement/confinement.ts'
 import { maskCommand } from '../../machine/credentials.ts'
 import { isInterruption, UserError } from '../../machine/errors.ts'
-import { checkoutAround, isRegular, readText } from '../../machine/files/read.ts'
+import { checkoutAround, isRegular, isWithin, readText } from '../../machine/files/read.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
+import { makeFolder } from '../../machine/files/write.ts'
 import { placeInTree, repositoryAt } from '../../machine/git.ts'
 import { refuse } from '../../machine/option.ts'
 import { refuseOnWindows } from '../../machine/platform.ts'
@@ -62,6 +66,7 @@ import {
 } from './build-agent.ts'
 import { libraryDefaults } from './commit-defaults.ts'
 import { type Inspected, inspectSide } from './executed-files.ts'
+import type { Inputs } from './used-files.ts'
 
 /** `--build` and `--start`. Both run in each commit's view of the project. */
 export type ProjectCommands = {
@@ -212,13 +217,29 @@ async function commitSide(request: SideRequest, folder: string): Promise<Build> 
     return { revision, program, fingerprint: {}, ...inspected }
   }
   chooseSettings(library, settings)
+  // This comes first, because it moves all later temporary folders, and two builds must have paths of one length.
+  const cwd = building.isRemote ? undefined : await confinedFolder(repository)
   await using scratch = await temporaryFolder()
   const tree = join(scratch.path, 'tree')
   for (const part of await checkOut(repository, revision.checkout, tree))
     building.observer.note(describeMissing(part, describeRevision(revision)))
   const files = await readCommitFiles({ repository, checkout: revision.checkout, tree })
   const side = await open(request, library.at(tree))
-  return await inspect(request, { ...side, files, source: { repository } })
+  const { program } = side.subject
+  const start: typeof program.start = (member) => ({
+    ...(cwd && { cwd }),
+    ...program.start(member),
+  })
+  const subject = { ...side.subject, program: { ...program, start } }
+  return await inspect(request, { ...side, subject, files, source: { repository } })
+}
+
+/** An empty working directory, which confines the members of a library's commit. */
+async function confinedFolder(repository: string): Promise<string> {
+  const tree = join(untilCommandEnds(await temporaryFolder()).path, 'members')
+  await makeFolder(tree)
+  untilCommandEnds(await confine({ repository, tree, files: [] }))
+  return tree
 }
 
 async function projectSide(
@@ -232,10 +253,11 @@ async function projectSide(
   const built = await buildProject(project, revision, building)
   const { tree, supplied } = built
   const side = await open(request, subjectAtCommit(start, tree, subfolder), join(tree, subfolder))
+  requireConfined(side, built)
   await requireExecutable(side, built, project)
-  const { isOutdated, isObserved, ...inspected } = await inspect(request, side, built)
+  const { isOutdated, isObserved, loaded, ...inspected } = await inspect(request, side, built)
   const startFailure = inspected.startFailure?.replaceAll(`${tree}/`, '')
-  requireOwnPackages(describeRevision(revision), built, inspected.executed.files)
+  requireOwnPackages(describeRevision(revision), built, loaded)
   if (isOutdated && build !== undefined && mayRebuild) {
     forgetBuild(project, revision)
     return await projectSide(request, project, false)
@@ -276,9 +298,18 @@ async function projectSide(
     fingerprint,
     executed: { ...executed, content },
     ignored: lacking,
-    inputs: inputsOf(built, executed.files),
+    inputs: { built, loaded },
     source,
   }
+}
+
+/** A member is confined by its working directory. */
+function requireConfined({ program }: Build, { repository, tree }: BuiltProject): void {
+  const { cwd = tree } = sampleCommand(program, configFrom('default'))
+  if (!confinementAround(tree) || isWithin(tree, cwd) || isWithin(repository, cwd)) return
+  throw new UserError(`a member that starts in ${cwd}, outside the project, cannot be confined`, {
+    suggestion: `Let the adapter's prepare return a cwd in the project. ${UNCONFINED_ADVICE}`,
+  })
 }
 
 /** If a supplied script is the whole program, the working tree would be measured under the commit's name. */

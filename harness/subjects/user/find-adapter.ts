@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { runStep } from '../../building/libraries/build-step.ts'
+import { confinementAround } from '../../machine/confinement/confinement.ts'
 import { maskCommand, maskOutput } from '../../machine/credentials.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
@@ -11,6 +12,7 @@ import { buildScript } from '../checked-build.ts'
 import { fromAdapter } from '../from-adapter.ts'
 import type { Implementation } from '../implementation.ts'
 import { ADAPTER_FILE } from '../project-folder.ts'
+import { prepareConfined } from './confined-prepare.ts'
 import { withGuardedCallbacks } from './guard-callbacks.ts'
 import { validateAdapter } from './validate-adapter.ts'
 
@@ -59,7 +61,16 @@ function adapterIn(path: string, at: string | undefined, folder?: string): Imple
   const relativePath = project === undefined ? path : ADAPTER_FILE
   const pathInCheckout = resolve(relativePath.startsWith('..') ? '.' : (cwd ?? '.'), relativePath)
   const source = existsSync(pathInCheckout) ? pathInCheckout : resolve(path)
-  const adapter = validateAndGuard(load(path, source, pathInCheckout), `adapter ${path}`)
+  const loaded = load(path, source, pathInCheckout)
+  validateAdapter(loaded, `adapter ${path}`)
+  const isConfined = folder !== undefined && loaded.prepare && confinementAround(folder)
+  const confined: Adapter = isConfined
+    ? {
+        ...loaded,
+        prepare: (request) => prepareConfined([source, pathInCheckout], folder, request),
+      }
+    : loaded
+  const adapter = withGuardedCallbacks(confined, `adapter ${path}`)
   if (at !== undefined && adapter.prepare === undefined) {
     const suggestion = `Remove @${at}, or add a prepare({ at }) function.`
     refuse(`adapter ${path} cannot select a version`, suggestion)

@@ -7,13 +7,13 @@ import { buildCheckout } from '../../../../harness/building/checkout/build-check
 import { buildProject } from '../../../../harness/building/checkout/build-project.ts'
 import { beginCommand } from '../../../../harness/building/checkout/command-scope.ts'
 import { resolveRevision } from '../../../../harness/building/checkout/revision.ts'
-import { temporaryFolder } from '../../../support/temporary-folder.ts'
+import { openedFolder, temporaryFolder } from '../../../support/temporary-folder.ts'
 import { TinyRepository } from '../../../support/tiny-repository.ts'
 
 test("a user's project is built with the user's Node, once in each command, and our agent with the harness's", async (t) => {
   await using folder = await temporaryFolder()
   const repository = await TinyRepository.create(folder.path)
-  await using shared = await temporaryFolder()
+  await using shared = await openedFolder()
   const log = join(shared.path, 'versions')
   const build = `node --version | tee -a ${log}`
   repository.commit({})

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {
+  pinnedVersions,
   requirementsIn,
+  withoutOwnVersion,
   wouldResolveAgain,
 } from '../../../../harness/building/checkout/requirements.ts'
 
@@ -33,3 +35,32 @@ for (const [manifest, before, after, isResolved] of [
     assert.equal(wouldResolveAgain(manifest, edited, old), isResolved)
   })
 }
+
+for (const [path, text] of Object.entries({
+  'uv.lock':
+    'name = "own"\nversion = "OWN"\nsource = { editable = "." }\nname = "far"\nversion = "FAR"\nsource = { registry = "r" }',
+  'Cargo.lock':
+    'name = "far"\nversion = "FAR"\nsource = "r"\n\nname = "own"\nversion = "OWN"\ndependencies = []',
+  'Gemfile.lock': 'PATH\n  remote: .\n  specs:\n    own (OWN)\n\nGEM\n  specs:\n    far (FAR)',
+  'package-lock.json':
+    '{\n"name": "own",\n"version": "OWN",\n"node_modules/far": {\n"version": "FAR"',
+  'pyproject.toml': '[project]\r\nname = "own"\r\nversion = "OWN"\r\n[tool.far]\r\nversion = "FAR"',
+})) {
+  test(`a ${path} is the same after a release, and another after an upgrade`, () => {
+    const at = (own: string, far: string) => text.replace('OWN', own).replace('FAR', far)
+    const [before, released, upgraded] = [at('1.0', '3.0'), at('1.1', '3.0'), at('1.0', '3.1')]
+    assert.equal(withoutOwnVersion(path, before), withoutOwnVersion(path, released))
+    assert.notEqual(withoutOwnVersion(path, before), withoutOwnVersion(path, upgraded))
+  })
+}
+
+test('an exact version is found in any format, and a range or another package is not', () => {
+  const exact = [
+    'py-codec==2.1',
+    'name = "Py_Codec"\nversion = "2.1"',
+    'wheels/py_codec-2.1-py3.whl',
+  ]
+  for (const text of exact) assert.equal(pinnedVersions('py_codec', text), '2.1', text)
+  for (const text of ['py-codec>=2.1', '"py-codec": "^2.1"', 'my-py-codec==2.1'])
+    assert.equal(pinnedVersions('py_codec', text), '', text)
+})

@@ -14,7 +14,7 @@ import {
 } from '../../../../harness/measurements/sides/side.ts'
 import { openSubject } from '../../../../harness/subjects/subject.ts'
 import { isGone } from '../../../support/short-run.ts'
-import { temporaryFolder } from '../../../support/temporary-folder.ts'
+import { openedFolder, temporaryFolder } from '../../../support/temporary-folder.ts'
 import { TinyRepository } from '../../../support/tiny-repository.ts'
 
 const COMMAND = './mine --bind {address} --join {seeds}'
@@ -78,7 +78,7 @@ async function workshop() {
 describe('a commit of a project without built-in support', () => {
   test('is started once to find its files, unless it is opened as a simulator', async () => {
     await using shop = await workshop()
-    await using shared = await temporaryFolder()
+    await using shared = await openedFolder()
     const mark = join(shared.path, 'started')
     const commands = { build: `${BUILD} && echo 'touch "${mark}"' >> bin/member`, start: START }
     await shop.build('main', commands, '', { open: openSubject })
