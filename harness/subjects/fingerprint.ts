@@ -1,7 +1,7 @@
 /** Hashes the files that a member program consists of, so that a resumed measurement can name what has changed. */
 
 import { createHash } from 'node:crypto'
-import { createReadStream, statSync } from 'node:fs'
+import { createReadStream, readFileSync, statSync } from 'node:fs'
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { basename, dirname, extname, join, relative, resolve } from 'node:path'
 import { configFrom } from '../../agent/protocol/presets.ts'
@@ -132,7 +132,11 @@ export async function hashFiles(paths: readonly string[]): Promise<string> {
 async function hashContent(paths: readonly string[]): Promise<string> {
   const hash = createHash('sha256')
   try {
-    for (const path of paths) for await (const chunk of createReadStream(path)) hash.update(chunk)
+    for (const path of paths) {
+      // A stream costs more than a small file does.
+      if (statSync(path).size < LARGE_BYTES) hash.update(readFileSync(path))
+      else for await (const chunk of createReadStream(path)) hash.update(chunk)
+    }
   } catch {
     // An executable need not be readable.
     return 'unreadable'

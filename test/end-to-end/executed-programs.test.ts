@@ -1,7 +1,7 @@
 /** Planted mistakes that make two commits run the same program, beside projects that only look like them. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { mkdtemp } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { after, describe, test } from 'node:test'
@@ -158,7 +158,7 @@ describe('two commits of a project', { concurrency: 2 }, () => {
     await assert.rejects(shop.relate(), /replaces \S+core\.mjs/)
   })
 
-  test('differ in Markdown that the member reads after its start, and get the ignored link that it reads', async () => {
+  test('differ in Markdown that the member reads after its start, and know the ignored file that it reads', async () => {
     await using shop = await project()
     const late = 'void late(void) { fopen("NOTICE.md", "r"), fopen("local.conf", "r"); }'
     const files = { 'member.c': `${member('fast')}\n${late}`, '.gitignore': '*.conf\nmember' }
@@ -171,8 +171,7 @@ describe('two commits of a project', { concurrency: 2 }, () => {
       isAnswered: false,
       programs: 'different',
     })
-    const { ignored, source } = await shop.build('working tree', PLAIN)
-    assert.deepEqual([ignored, readlinkSync(join(source.tree, 'local.conf'))], [[], shop.bin])
+    assert.deepEqual((await shop.build('working tree', PLAIN)).ignored, ['local.conf'])
   })
 
   test('know the settings in an output folder that the code names, and that no side gets', async () => {

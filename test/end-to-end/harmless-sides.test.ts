@@ -71,6 +71,7 @@ for (const [name, situation] of Object.entries(SITUATIONS)) {
           (cd ${top}/$place; ${sh('/', 'command -v perl')} -e 'truncate "truncated", 0'; mv renamed moved; rm deleted)
         done
         (cd ${top}; rm -rf work/beside disk/* home/*)
+        mkdir -p sealed/below; chmod a-w sealed
         echo $1 >>tried`,
     )
     assert.match(output, /^build\n(?:member\n)+\nunchanged\ncopies:\n$/)

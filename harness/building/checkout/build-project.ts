@@ -11,7 +11,7 @@ import { confine, isUnconfined } from '../../machine/confinement/confine.ts'
 import { WRITABLE_VARIABLE } from '../../machine/confinement/confinement.ts'
 import { UserError } from '../../machine/errors.ts'
 import { removeAbandonedSides } from '../../machine/files/abandoned-sides.ts'
-import { readOnlyPaths, writeInLayer } from '../../machine/files/layer.ts'
+import { leadsOut, readOnlyPaths, writeInLayer } from '../../machine/files/layer.ts'
 import { isRegular, isWithin, realPath } from '../../machine/files/read.ts'
 import { sideFolder } from '../../machine/files/side-folders.ts'
 import { temporaryDirectory } from '../../machine/files/user-cache.ts'
@@ -314,13 +314,14 @@ async function buildOnce(site: Site, family: Family): Promise<BuiltProject> {
     )
   }
   const digests = Object.entries(supplied).map(([path, text]) => [path, digestOf(text)])
+  const links = ignored.settings.filter((path) => leadsOut(ignored.copies, path))
   const unbuilt = missingSettings(tree, commit, ignored)
   const readsNoSource = hasBuilt && reads?.values().some((one) => CODE_FILE.test(one)) === false
   return {
     ...built,
     ...{ commit, given, shown, reads, hasBuilt, readsNoSource },
     packages: ignored.packages,
-    lacking: [...unbuilt, ...(viewAround(tree) ? [] : ignored.largeData)],
+    lacking: [...unbuilt, ...(viewAround(tree) ? [] : [...ignored.largeData, ...links])],
     supplied: Object.fromEntries(digests),
   }
 }

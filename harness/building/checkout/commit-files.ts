@@ -6,9 +6,11 @@
 import { readlinkSync, statSync } from 'node:fs'
 import { basename, dirname, extname, join } from 'node:path'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import { type GitLocation, treeEntries } from '../../machine/git.ts'
 import { unlessGone } from '../../machine/process-info.ts'
 import { readManifest } from '../libraries/checkout.ts'
+import { mapPerCommand } from './command-scope.ts'
 import { snapshotRepository } from './snapshot.ts'
 
 /** The mode and the object id of each file of a commit, by its path. */
@@ -58,11 +60,20 @@ const QUOTED_FOLDER = /["'`](?:[\w$.{}%]*\/)*([\w.-]+)\/?(?:[*%${][^"'`\s]{0,40}
 const METHOD_CALL = /\.\w+\(/g
 const GO_EMBED = /^[ \t]*\/\/go:embed (.*)/gm
 
+type References = Record<'names' | 'extensions' | 'folders' | 'embedded', Set<string>>
+
+const listings = mapPerCommand<Listing>()
+/** By the ids of a folder's source files. Two commits share most of their folders. */
+const referencesOfFolders = mapPerCommand<References>()
+
 export async function listCommit(repository: string, checkout: string): Promise<Listing> {
+  const key = `${repository}\0${checkout}`
+  const known = listings.get(key)
+  if (known !== undefined) return known
   const location = snapshotRepository(checkout) ?? repository
   const entries = await treeEntries(location, checkout)
   const ids = new Map(entries.map(({ path, mode, id }) => [path, `${mode} ${id}`]))
-  return { location, checkout, entries, ids }
+  return getOrInsert(listings, key, () => ({ location, checkout, entries, ids }))
 }
 
 export function differingPaths(one: Ids, other: Ids): string[] {
@@ -83,8 +94,8 @@ export async function readCommitFiles(
   const { entries, ids } = await listCommit(repository, checkout)
   const isSmall = (path: string): boolean =>
     (statSync(join(tree, path), { throwIfNoEntry: false })?.size ?? 0) <= SOURCE_BYTES_MAX
-  const sources = [...ids.keys()].filter((path) => isSource(path) && isSmall(path))
-  const isNamed = findReferences(sources, (path) => readManifest(tree, path))
+  const read = (path: string): string => (isSmall(path) ? readManifest(tree, path) : '')
+  const isNamed = findReferences([...ids.keys()].filter(isSource), read, ids)
   const linked = entries
     .filter(({ path, mode }) => mode === LINK_MODE && isNamed(path))
     .flatMap(({ path }) => linkTarget(tree, path) ?? [])
@@ -112,21 +123,16 @@ export function isMemberSource(path: string): boolean {
 export function findReferences(
   sources: readonly string[],
   read: (path: string) => string,
+  ids?: Ids,
 ): CommitFiles['refersTo'] {
-  const [names, extensions, folders] = [new Set<string>(), new Set<string>(), new Set<string>()]
-  const embeddedPrefixes: string[] = []
-  for (const source of sources) {
-    const text = read(source).replace(COMMENT, '')
-    for (const word of wordsOf(text.replace(METHOD_CALL, ' '))) names.add(word)
-    for (const [, extension = ''] of text.matchAll(OPEN_NAME)) extensions.add(extension)
-    for (const [, folder = ''] of text.matchAll(QUOTED_FOLDER)) folders.add(folder)
-    for (const [, patterns = ''] of text.matchAll(GO_EMBED)) {
-      for (const pattern of patterns.trim().split(/\s+/)) {
-        const path = join(dirname(source), pattern.replace(/["`]|all:/g, ''))
-        embeddedPrefixes.push(path.replace(/[*?[].*/, ''))
-      }
-    }
-  }
+  const parts = [...Map.groupBy(sources, (path) => dirname(path)).values()].map((paths) => {
+    const key = paths.map((path) => [path, ids?.get(path)]).join()
+    const find = (): References => referencesIn(paths, read)
+    return ids ? getOrInsert(referencesOfFolders, key, find) : find()
+  })
+  const all = (kind: keyof References) => new Set(parts.flatMap((part) => [...part[kind]]))
+  const [names, extensions, folders] = [all('names'), all('extensions'), all('folders')]
+  const embeddedPrefixes = [...all('embedded')]
   // The name of a folder with code is usually that of a package, which code quotes for other reasons.
   for (const source of ['.', ...sources])
     for (const folder of dirname(source).split('/')) folders.delete(folder)
@@ -135,6 +141,24 @@ export function findReferences(
     extensions.has(extname(path)) ||
     folders.has(basename(dirname(path))) ||
     embeddedPrefixes.some((prefix) => path.startsWith(prefix))
+}
+
+function referencesIn(sources: readonly string[], read: (path: string) => string): References {
+  const [names, extensions, folders] = [new Set<string>(), new Set<string>(), new Set<string>()]
+  const embedded = new Set<string>()
+  for (const source of sources) {
+    const text = read(source).replace(COMMENT, '')
+    for (const word of wordsOf(text.replace(METHOD_CALL, ' '))) names.add(word)
+    for (const [, extension = ''] of text.matchAll(OPEN_NAME)) extensions.add(extension)
+    for (const [, folder = ''] of text.matchAll(QUOTED_FOLDER)) folders.add(folder)
+    for (const [, patterns = ''] of text.matchAll(GO_EMBED)) {
+      for (const pattern of patterns.trim().split(/\s+/)) {
+        const path = join(dirname(source), pattern.replace(/["`]|all:/g, ''))
+        embedded.add(path.replace(/[*?[].*/, ''))
+      }
+    }
+  }
+  return { names, extensions, folders, embedded }
 }
 
 function wordsOf(text: string): string[] {

@@ -25,8 +25,8 @@ export async function orderFileTimes(
   const [first, last] = [new Date(checkedOutAtMs + 1), new Date()]
   for (const name of ids.keys()) {
     const path = join(tree, name)
-    if (!isRegular(path)) continue
     const mayBeCompiled = extname(name) === '' || changed.has(name)
+    if (!(mayBeCompiled || OUTPUT.test(name)) || !isRegular(path)) continue
     if (OUTPUT.test(name) || (mayBeCompiled && (await isCompiledFile(path))))
       await lutimes(path, first, first)
     else if (changed.has(name)) await lutimes(path, last, last)

@@ -4,11 +4,11 @@ import { basename, dirname, extname, join } from 'node:path'
 import { COMPILED } from '../../../analysis/records/executed.ts'
 import { UserError } from '../../machine/errors.ts'
 import { linkFolder } from '../../machine/files/cached-folder.ts'
-import { copyEntry } from '../../machine/files/layer.ts'
+import { copyEntry, leadsOut } from '../../machine/files/layer.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import { unlessGone } from '../../machine/process-info.ts'
 import { foldersAbove } from '../../machine/tool-folders.ts'
-import { outsideFiles } from '../../machine/views/view.ts'
+import { outsideFiles, viewAround } from '../../machine/views/view.ts'
 import { digestOf } from '../../subjects/fingerprint.ts'
 import { readManifest } from '../libraries/checkout.ts'
 import type { BuildSteps } from './build-checkout.ts'
@@ -33,6 +33,8 @@ export function giveFiles(side: Side, paths: readonly string[]): string[] {
   return paths.filter((path) => {
     const copy = join(ignored.copies, path)
     if (withheld.has(path) || locks.absent.includes(path) || !isFree(tree, path)) return false
+    // Without a view, no write through such a link could succeed.
+    if (!viewAround(tree) && leadsOut(ignored.copies, path)) return false
     // A link to installed packages counts as those packages.
     if (basename(path) === 'node_modules' && !locks.hasSamePackages) return false
     if (copyEntry(copy, join(tree, path))) return true

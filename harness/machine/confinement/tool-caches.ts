@@ -1,11 +1,13 @@
 /** The caches that build tools may write while they are confined, and the variables that keep them from the author's other files. */
 import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
+import { userInfo } from 'node:os'
 import { basename, dirname, extname, isAbsolute, join } from 'node:path'
 import { runCommand } from '../command.ts'
 import { linkFolder } from '../files/cached-folder.ts'
 import { userCache, userHome } from '../files/user-cache.ts'
 import { makeFolder, writeNew } from '../files/write.ts'
+import { unlessGone } from '../process-info.ts'
 import type { Variables } from './confinement.ts'
 
 /** `files` are those of the commit. `own` is a folder of the side. */
@@ -44,6 +46,11 @@ async function goCaches(): Promise<string[]> {
   return [built, modules, join(path.replace(/:.*/, ''), 'pkg/sumdb')].filter(isAbsolute)
 }
 
+/** The JVM ignores HOME. */
+function homeOfJava(): string {
+  return unlessGone(userHome(), () => userInfo().homedir)
+}
+
 function npmCache(): string {
   return process.env['npm_config_cache'] || join(userHome(), '.npm')
 }
@@ -54,11 +61,11 @@ export async function plainCaches({ files, own }: Side): Promise<string[]> {
   const inHome = (...paths: string[]): string[] => paths.map((path) => join(userHome(), path))
   const has = (name: RegExp): boolean => files.some((path) => name.test(path))
   const ofGradle = GRADLE_CACHES.split(' ').map((name) =>
-    join(GRADLE_USER_HOME || join(userHome(), '.gradle'), name),
+    join(GRADLE_USER_HOME || join(homeOfJava(), '.gradle'), name),
   )
   const needed = [
     ...(has(GRADLE_FILE) ? ofGradle : []),
-    ...(has(/(?:^|\/)mvnw$/) ? inHome('.m2/wrapper') : []),
+    ...(has(/(?:^|\/)mvnw$/) ? [...inHome('.m2/wrapper'), join(homeOfJava(), '.m2/wrapper')] : []),
     ...(has(/(?:^|\/)package\.json$/) ? [npmCache()] : []),
   ]
   await Promise.allSettled(needed.map(makeFolder))
@@ -69,7 +76,7 @@ export async function plainCaches({ files, own }: Side): Promise<string[]> {
     join(RUSTUP_HOME || join(userHome(), '.rustup'), name),
   )
   const stores = inHome('.ccache', '.yarn/berry', '.local/share/pnpm/store')
-  return [...needed, ...linked, ...ofRustup, ...stores]
+  return [...needed, npmCache(), ...linked, ...ofRustup, ...stores]
 }
 
 /** Returns the function that gives the variables for an environment. */
@@ -84,7 +91,7 @@ export function toolVariables(side: Side, hasView: boolean): (environment: Varia
     // `mvn install` would replace the author's artifacts, so their repository is only read. Maven splits this variable at spaces.
     ...(!hasView &&
       has(/(?:^|\/)pom\.xml$/) && {
-        MAVEN_OPTS: `-Dmaven.repo.local=${temporary}/maven -Dmaven.repo.local.tail=${userHome()}/.m2/repository`,
+        MAVEN_OPTS: `-Dmaven.repo.local=${temporary}/maven -Dmaven.repo.local.tail=${homeOfJava()}/.m2/repository`,
       }),
     // The JVM ignores TMPDIR.
     ...(!hasView &&

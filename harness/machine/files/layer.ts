@@ -10,8 +10,9 @@ import {
   symlinkSync,
 } from 'node:fs'
 import { mkdir, symlink, writeFile } from 'node:fs/promises'
-import { dirname, join, relative } from 'node:path'
+import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { systemCode } from '../errors.ts'
+import { unlessGone } from '../process-info.ts'
 import { failedToWrite, writeFailure } from './capture.ts'
 import { isWithin } from './read.ts'
 
@@ -47,4 +48,10 @@ export function copyEntry(from: string, to: string): boolean {
     if (systemCode(error) === 'ENOENT' || systemCode(error) === 'EACCES') return false
     throw writeFailure(to, error)
   }
+}
+
+/** Whether the path in `folder` is a link to a place that a copy of that folder would not have. */
+export function leadsOut(folder: string, path: string): boolean {
+  const target = unlessGone('.', () => readlinkSync(join(folder, path)))
+  return isAbsolute(target) || !isWithin(folder, resolve(folder, dirname(path), target))
 }

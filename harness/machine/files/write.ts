@@ -2,7 +2,7 @@
  * Writes files and folders. A file gets its final name only when it is complete and on disk. An unwritable path
  * produces one clear error.
  */
-import { rmSync } from 'node:fs'
+import { chmodSync, readdirSync, rmSync } from 'node:fs'
 import { lstat, mkdir, open, rename, rm, stat, symlink, writeFile } from 'node:fs/promises'
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { pipeline } from 'node:stream/promises'
@@ -175,13 +175,26 @@ export async function overwriteFirstByte(path: string, value: number): Promise<v
 /** Removes a folder recursively if swimbench made it, and leaves any other as it is. */
 export async function removeFolder(path: string): Promise<void> {
   if (!isOwnFolder(path)) return
-  await rm(resolve(path), { recursive: true, force: true })
+  await rm(resolve(path), { recursive: true, force: true }).catch(() => removeFolderSync(path))
   noteRemoved(path)
 }
 
 /** `removeFolder` for a process that is exiting. */
 export function removeFolderSync(path: string): void {
-  if (isOwnFolder(path)) rmSync(resolve(path), { recursive: true, force: true })
+  if (!isOwnFolder(path)) return
+  try {
+    rmSync(resolve(path), { recursive: true, force: true })
+  } catch {
+    openFolders(resolve(path))
+    rmSync(resolve(path), { recursive: true, force: true })
+  }
+}
+
+/** A build may leave read-only folders, as Go does for its modules. Links are not followed. */
+function openFolders(folder: string): void {
+  chmodSync(folder, 0o700)
+  for (const entry of readdirSync(folder, { withFileTypes: true }))
+    if (entry.isDirectory()) openFolders(join(folder, entry.name))
 }
 
 /** Renames the folder first, so that an interrupted removal leaves no part of it under its name. Returns whether it was ours. */

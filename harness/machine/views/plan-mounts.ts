@@ -102,7 +102,7 @@ function outermostWritable(path: string): string[] {
 function scratchFolder(folder: string): string[] {
   const around = dirname(realPath(temporaryDirectory()))
   const isAuthors = [dirname(folder), realPath(userHome())].includes(around)
-  return dirname(around) === '/tmp' && !isAuthors ? [around] : []
+  return around.startsWith('/tmp/') && !isAuthors ? [around] : []
 }
 
 function socketsIn(folder: string): string[] {

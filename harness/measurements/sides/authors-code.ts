@@ -59,9 +59,8 @@ export function isVersionStamp(path: string): boolean {
 }
 
 /** Returns a function that names the released package of a file. It gives undefined for any other file, such as one of a package that was built from a folder. */
-export function releasedPackages(
-  ownNames: ReadonlySet<string>,
-): (path: string) => string | undefined {
+export function releasedPackages(side: Inputs): (path: string) => string | undefined {
+  const ownNames = new Set(ownPackages(side))
   const records = new Map<string, Map<string, string>>()
   return (path) => {
     const [, site, home, ofNode, ...others] = PACKAGE.exec(path) ?? []
@@ -90,7 +89,7 @@ function distributionsIn(site: string): Map<string, string> {
 }
 
 /** The names of the commit's own npm packages. */
-export function ownPackages({ built }: Inputs): string[] {
+function ownPackages({ built }: Inputs): string[] {
   return [...built.commit.ids.keys()]
     .filter((path) => basename(path) === 'package.json')
     .map((path) =>

@@ -96,9 +96,10 @@ async function describeSide({ source, files }: Build, project: Project): Promise
   const { repository, subfolder, start } = project
   const tree = source?.tree ?? ''
   const inSide = (path: string): string => join(tree, relative(repository, path))
+  const described = await describeProgram(start, join(repository, subfolder), inSide)
   return {
-    ...(await describeProgram(start, join(repository, subfolder), inSide)),
-    source: await sourceDigest(tree, files?.ids.keys()),
+    ...described,
+    ...(described.program && { source: await sourceDigest(tree, files?.ids.keys()) }),
   }
 }
 

@@ -260,7 +260,8 @@ async function describe(
 ): Promise<Pick<Inspected, 'executed' | 'files'>> {
   const { tree, repository } = built
   const { entries, ids } = built.commit
-  const unread = [...ids.keys()].filter((one) => !seen.some(({ path }) => path === join(tree, one)))
+  const read = new Set(seen.map(({ path }) => relative(tree, path)))
+  const unread = [...ids.keys()].filter((one) => !read.has(one))
   const files: ExecutedFile[] = []
   for (const file of seen) {
     const { path } = file

@@ -17,7 +17,7 @@ import { denialIn } from '../../machine/confinement/denied-write.ts'
 import { maskOutput } from '../../machine/credentials.ts'
 import { messageOf, type UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
-import { listFiles } from '../../machine/git.ts'
+import { askGit, listFiles } from '../../machine/git.ts'
 import { namesIn, readCommandLine, readText, unlessGone } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 import { onDisk, viewAround } from '../../machine/views/view.ts'
@@ -136,7 +136,12 @@ async function mayPrintEvents(tree: string, wasSilent: boolean): Promise<boolean
   const paths = await listFiles(tree, ['--cached', '--others', '--exclude-standard'])
   const sources = paths.filter((path) => isMemberSource(path) && !DEPENDENCY.test(path))
   if (!wasSilent && (sources.length === 0 || paths.includes('.gitmodules'))) return true
-  const code = sources.map((path) => readManifest(tree, path)).join('\n')
+  // Every part of a sign has one of these words, and git finds them much faster.
+  const search = ['grep', '--untracked', '--no-color', '-lziE', 'event|swimbench|ready|member|peer']
+  const found = new Set((await askGit(tree, search)).text.split('\0'))
+  const code = sources
+    .flatMap((path) => (found.has(path) ? readManifest(tree, path) : []))
+    .join('\n')
   return mentionsEvents(code) || EVENT_SOURCE.test(code)
 }
 

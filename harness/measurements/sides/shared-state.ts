@@ -40,7 +40,8 @@ export function findSharedState(builds: Builds): string | undefined {
         .split(/["'`]/)
         .map((part) => basename(part)),
     )
-  const names = new Set(quotedIn(commit.ids.keys()))
+  const mayBeNamed = saved.some((path) => candidate.files?.refersTo(basename(path)))
+  const names = new Set(mayBeNamed ? quotedIn(commit.ids.keys()) : [])
   // The edited code may compute a number in the name, as in `member-{port}.json` or `member-%d.json`.
   const patterns = new Set(
     quotedIn(changedPaths(builds))

@@ -9,13 +9,7 @@ import { pinnedVersions, withoutOwnVersion } from '../../building/checkout/requi
 import { readManifest } from '../../building/libraries/checkout.ts'
 import { UserError } from '../../machine/errors.ts'
 import { isWithin, withAncestors } from '../../machine/files/read.ts'
-import {
-  authorsCode,
-  isVersionStamp,
-  LIBRARY,
-  ownPackages,
-  releasedPackages,
-} from './authors-code.ts'
+import { authorsCode, isVersionStamp, LIBRARY, releasedPackages } from './authors-code.ts'
 import { changedInputs } from './identical-builds.ts'
 import type { Build, Builds } from './side.ts'
 import { type Inputs, sourcesNamedIn, usedFiles } from './used-files.ts'
@@ -26,65 +20,84 @@ type Pair = readonly [Inputs, Inputs]
 const TEST_FILE =
   /(?:^|\/)(?:test_[^/]*|conftest)\.py$|[._](?:test|spec)\.(?:[cm]?[jt]sx?|py|rb)$|Test\.(?:java|kt)$/
 
+/** The author's files by the released package or the library that they belong to. All others have no name. */
+type Code = ReadonlyMap<string | undefined, readonly string[]>
+
 /** Throws if that code may be stale. Otherwise returns the changed files that it could be made from, if there are any. */
 export function judgeAuthorsCode(builds: Builds): Executed['unused'] {
   const [before, after] = [builds.base.inputs, builds.candidate.inputs]
   if (before === undefined || after === undefined) return undefined
   const sides: Pair = [before, after]
-  const { repository, checkedOutAtMs } = before.built
   const changed = changedInputs(builds).filter((path) => !isOnlyRelease(path, sides))
   const skipped = new Set(haveSameProgram(builds) ? changed : [])
-  const [ofBase, ofCandidate] = [
-    examine(builds.base, before, skipped),
-    examine(builds.candidate, after, skipped),
-  ]
-  const code = [...ofBase.code.intersection(ofCandidate.code)]
+  const ofBase = examine(builds.base, before, skipped)
+  const ofCandidate = examine(builds.candidate, after, skipped)
   const used = ofBase.used.union(ofCandidate.used)
-  const shown = (path: string): string =>
-    isWithin(repository, path) ? relative(repository, path) : path
-  const loaded = new Set(sides.flatMap((side) => side.loaded))
-  const isLoaded = (path: string): boolean =>
-    sides.some(({ built }) => loaded.has(join(built.tree, path)))
-  for (const source of changed.filter((path) => !isLoaded(path))) {
-    const copy = code.find((path) => isCopy(path, source, sides))
-    if (copy !== undefined)
-      refuse(
-        `both sides would load ${shown(copy)}, which is a copy of the changed ${source}`,
-        'installs it',
-      )
-  }
-  const unused = changed.filter((path) => !used.has(path) && !TEST_FILE.test(path))
-  if (unused.length === 0) return undefined
-  const packageOf = releasedPackages(new Set(ownPackages(after)))
-  const byPackage = Map.groupBy(
-    code.filter((path) => !isVersionStamp(path)),
-    (path) => packageOf(path) ?? libraryName(path, repository),
+  const packageOf = releasedPackages(after)
+  const code: Code = Map.groupBy(
+    [...ofBase.code.intersection(ofCandidate.code)].filter((path) => !isVersionStamp(path)),
+    (path) => packageOf(path) ?? libraryName(path, before.built.repository),
   )
-  const suspects = unused.flatMap((source) => {
-    const texts = textsOf(source, sides)
-    // A file that the author has edited since the checkout has lost its age.
-    const editedAtMs = changedAtMs(join(repository, source))
-    const sinceMs = editedAtMs > checkedOutAtMs ? 0 : editedAtMs
-    return [...byPackage].flatMap(([name, paths]) => {
-      if (name !== undefined && !CODE_FILE.test(source) && pinsDiffer(name, texts))
+  for (const source of changed) refuseCopy(source, code, sides)
+  const suspects = changed
+    .filter((source) => !used.has(source) && !TEST_FILE.test(source))
+    .flatMap((source) =>
+      olderCode(source, code, sides)
+        .slice(0, 1)
+        .map((older) => ({ source, older })),
+    )
+  if (suspects[0] === undefined) return undefined
+  return {
+    files: suspects.map(({ source }) => source),
+    older: nameOf(suspects[0].older, sides),
+    isWholeChange: !changed.some((path) => used.has(path)),
+  }
+}
+
+/** An installed copy has the content of one side. Outside a released package, the names of the file and its folder suffice. */
+function refuseCopy(source: string, code: Code, sides: Pair): void {
+  if (sides.some(({ built, loaded }) => loaded.includes(join(built.tree, source)))) return
+  const ending = `/${source.split('/').slice(-2).join('/')}`
+  for (const [name, paths] of code) {
+    for (const path of paths.filter((one) => basename(one) === basename(source))) {
+      const text = readManifest('/', path)
+      const isNamesake = name === undefined && source.includes('/') && path.endsWith(ending)
+      if (isNamesake || (text.trim() !== '' && textsOf(source, sides).includes(text)))
         refuse(
-          `${source} asks for another version of ${name}, and both sides would load yours`,
+          `both sides would load ${nameOf(path, sides)}, which is a copy of the changed ${source}`,
           'installs it',
         )
-      if (name !== undefined && !isMadeFrom(source, name, paths)) return []
-      const newer = paths.find((path) => changedAtMs(path) >= sinceMs)
-      if (newer === undefined) return [{ source, older: shown(paths[0] ?? '') }]
-      return refuse(
-        `${source} has changed, and your ${shown(newer)}, which is not in git, may be made from it`,
-        `generates ${shown(newer)} and builds your program`,
-        ' If you wrote that file yourself, commit it.',
-      )
-    })
-  })
-  const [first] = suspects
-  if (first === undefined) return undefined
-  const files = [...new Set(suspects.map(({ source }) => source))]
-  return { files, older: first.older, isWholeChange: !changed.some((path) => used.has(path)) }
+    }
+  }
+}
+
+/** The code that could be made from a changed file that is not used. Throws if any of it is newer than that file. */
+function olderCode(source: string, code: Code, sides: Pair): string[] {
+  const { repository, checkedOutAtMs } = sides[0].built
+  const texts = CODE_FILE.test(source) ? [] : textsOf(source, sides)
+  const repinned = code.keys().find((name) => name !== undefined && pinsDiffer(name, texts))
+  if (repinned !== undefined)
+    refuse(
+      `${source} asks for another version of ${repinned}, and both sides would load yours`,
+      'installs it',
+    )
+  const paths = [...code].flatMap(([name, all]) =>
+    name === undefined || isMadeFrom(source, name, all) ? all : [],
+  )
+  const editedAtMs = changedAtMs(join(repository, source))
+  // A file that the author has edited since the checkout has lost its age.
+  const newer = paths.find((path) => editedAtMs > checkedOutAtMs || changedAtMs(path) >= editedAtMs)
+  if (newer === undefined) return paths
+  const name = nameOf(newer, sides)
+  return refuse(
+    `${source} has changed, and your ${name}, which is not in git, may be made from it`,
+    `generates ${name} and builds your program`,
+    ' If you wrote that file yourself, commit it.',
+  )
+}
+
+function nameOf(path: string, [{ built }]: Pair): string {
+  return isWithin(built.repository, path) ? relative(built.repository, path) : path
 }
 
 function examine({ executed }: Build, inputs: Inputs, skipped: ReadonlySet<string>) {
@@ -114,18 +127,6 @@ function haveSameProgram({ base, candidate }: Builds): boolean {
   return before !== '' && before === after
 }
 
-/** An installed copy has the content of one side, or at least the name of the file and its folder. */
-function isCopy(path: string, source: string, sides: Pair): boolean {
-  if (basename(path) !== basename(source)) return false
-  const [folder] = source.split('/').slice(-2, -1)
-  const isInSamePackage =
-    folder !== undefined &&
-    path.endsWith(`/${folder}/${basename(source)}`) &&
-    !path.includes('/node_modules/')
-  const text = readManifest('/', path)
-  return isInSamePackage || (text.trim() !== '' && textsOf(source, sides).includes(text))
-}
-
 /** A library outside the project counts as a package. */
 function libraryName(path: string, repository: string): string | undefined {
   const isLibrary =
@@ -135,7 +136,7 @@ function libraryName(path: string, repository: string): string | undefined {
 
 function pinsDiffer(name: string, texts: readonly string[]): boolean {
   const [before, after] = texts.map((text) => pinnedVersions(name, text))
-  return before !== '' && after !== '' && before !== after
+  return Boolean(before && after) && before !== after
 }
 
 /** A released package is made only from a file that is named after it, such as a patch, and a library also from the source that it names. */

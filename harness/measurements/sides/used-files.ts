@@ -22,18 +22,29 @@ const EXCLUDED = /^\/\/ ?(?:go:|\+)build ignore\b/m
 
 /** Relative to the checkout. `skipped` has files that are known not to be compiled in. */
 export function usedFiles({ built, loaded }: Inputs, skipped: ReadonlySet<string>): Set<string> {
-  const { tree, commit, given, reads } = built
+  const { folder, tree, commit, given, reads, hasBuilt } = built
+  const tracked = [...commit.ids.keys()]
+  const files = new Set([...tracked, ...given.code, ...given.settings])
   const own = loaded.filter((path) => isWithin(tree, path)).map((path) => relative(tree, path))
-  const files = [...commit.ids.keys(), ...given.code, ...given.settings]
-  const read = [...commit.ids.keys()].filter(
-    (path) => !skipped.has(path) && (reads?.has(path) ?? true),
-  )
   const outputs = loaded.filter(
-    (path) => isWithin(built.folder, path) && !commit.ids.has(relative(tree, path)),
+    (path) =>
+      isWithin(folder, path) &&
+      !files.has(relative(tree, path)) &&
+      !path.includes('/node_modules/'),
   )
-  const names = outputs.flatMap((path) => (TRANSPILED.test(path) ? path : sourcesNamedIn(path)))
-  const compiled = built.hasBuilt ? compiledAmong(read, [...commit.ids.keys()], names, tree) : []
-  return withImports([...own, ...compiled], files, tree)
+  const scripts = outputs.filter((path) => TRANSPILED.test(path))
+  // Unless the members run a script that the build has written, it has read JavaScript only to run or to check it.
+  const isSource = (path: string): boolean =>
+    COMPILED.test(path) || (scripts.length > 0 && TRANSPILED.test(path))
+  const sources = hasBuilt ? tracked.filter(isSource) : []
+  const read = sources.filter((path) => !skipped.has(path) && (reads?.has(path) ?? true))
+  const compiled = compiledAmong(
+    read,
+    sources,
+    [...scripts, ...outputs.flatMap(sourcesNamedIn)],
+    tree,
+  )
+  return withImports([...own, ...compiled], [...files], tree)
 }
 
 /** An executable names its source files in its symbols, or for stack traces. Cargo lists them beside it. */
@@ -47,7 +58,7 @@ export function sourcesNamedIn(path: string): string[] {
 
 /** A program that names no source of a language, such as a stripped one or a jar, is made of all that its build has read. */
 function compiledAmong(read: string[], files: string[], names: string[], tree: string): string[] {
-  const sources = Map.groupBy(files.filter(isSource), (path) => basename(keyOf(path)))
+  const sources = Map.groupBy(files, (path) => basename(keyOf(path)))
   const named = new Set(names.flatMap((name) => closest(name, sources.get(basename(keyOf(name))))))
   const languages = new Set(named.values().map(languageOf))
   const packages = new Set(
@@ -56,7 +67,7 @@ function compiledAmong(read: string[], files: string[], names: string[], tree: s
       .filter((path) => path.endsWith('.go'))
       .map(dirname),
   )
-  return read.filter(isSource).filter((path) => {
+  return read.filter((path) => {
     if (named.has(path)) return true
     if (!path.endsWith('.go')) return !languages.has(languageOf(path))
     // A file with nothing but constants and types is compiled with its package.
@@ -65,10 +76,6 @@ function compiledAmong(read: string[], files: string[], names: string[], tree: s
       ? packages.has(dirname(path)) && !CONSTRAINT.test(text)
       : !EXCLUDED.test(text)
   })
-}
-
-function isSource(path: string): boolean {
-  return COMPILED.test(path) || TRANSPILED.test(path)
 }
 
 /** A header belongs to the source that includes it. */
