@@ -19,6 +19,7 @@ export const RELEASES = [
   '15df49d',
   'fee1bf9',
   '175406f',
+  '38c2279',
 ] as const
 export type Release = (typeof RELEASES)[number]
 
