@@ -5,7 +5,7 @@
 import { Script } from 'node:vm'
 import * as fc from 'fast-check'
 import { runDetails } from '../support/run-details.ts'
-import { slowness } from './growth.ts'
+import { LAST_BYTES, slowness } from './growth.ts'
 import { mutated, mutatedJson, type Swelling, swelling, swollen } from './inputs.ts'
 import type { Target } from './target.ts'
 
@@ -31,7 +31,7 @@ export async function fuzz(target: Target, firstSeed: number, durationMs: number
   let inputs = 0
   for (let seed = firstSeed; performance.now() < endMs; seed++) {
     const half = { ms: Math.min(ROUND_MS, durationMs) / 2 }
-    inputs += await fuzzSeed(target, seed, half, half)
+    inputs += await fuzzSeed(target, seed, half, half, takes)
   }
   return inputs
 }
@@ -42,10 +42,11 @@ export async function fuzzSeed(
   seed: number,
   mutations: Extent,
   swellings: Extent,
+  judge: typeof takes,
 ): Promise<number> {
   const { samples, isJson } = target
   const changed = isJson ? fc.oneof(mutatedJson(samples), mutated(samples)) : mutated(samples)
-  const take = (input: Buffer | Swelling) => takes(target, input)
+  const take = (input: Buffer | Swelling) => judge(target, input)
   const tried = await round(changed, take, seed, mutations)
   return tried + (await round(swelling(samples), take, seed, swellings))
 }
@@ -58,6 +59,12 @@ export function takes(target: Target, input: Buffer | Swelling): void {
   }
   const problem = slowness((sizeBytes) => swollen(input, sizeBytes), target.read)
   if (problem !== undefined) throw new Error(problem)
+}
+
+/** Like `takes`, but measures no time, so a busy machine cannot change the result. */
+export function takesUntimed(target: Target, input: Buffer | Swelling): void {
+  if (Buffer.isBuffer(input)) target.check(input)
+  else target.read(swollen(input, LAST_BYTES))
 }
 
 async function round<Input>(

@@ -10,7 +10,7 @@ const GROWTH_MAX = 9
 const DOUBLING_MAX = 3
 const COST_MAX = 500
 const FIRST_BYTES = 1024
-const LAST_BYTES = 2 ** 20
+export const LAST_BYTES = 2 ** 20
 /** Shorter times are dominated by caches and JIT compilation. */
 const MEASURABLE_MS = 4
 /** Noise only adds time, so the minimum over several rounds is the best estimate. */

@@ -1,7 +1,7 @@
-/** Fuzzes each decoder and parser with the same inputs on every machine. `npm run fuzz` tries others. */
+/** Fuzzes each decoder and parser with the same inputs on every machine. `npm run fuzz` tries others, and also times them. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { fuzzSeed } from './fuzz.ts'
+import { fuzzSeed, takesUntimed } from './fuzz.ts'
 import { TARGETS, type TargetName } from './targets.ts'
 
 const SEED = 1
@@ -20,6 +20,7 @@ describe('a short search finds no failing input for', () => {
         SEED,
         { inputs: mutations },
         { inputs: swellings },
+        takesUntimed,
       )
       assert.equal(tried, mutations + swellings)
     })
@@ -29,7 +30,8 @@ describe('a short search finds no failing input for', () => {
 test('a search reports the input on which a target throws', async () => {
   const [target] = Object.values(TARGETS)
   const check = () => assert.fail('planted')
-  await assert.rejects(fuzzSeed({ ...target, check }, SEED, { inputs: 5 }, { inputs: 1 }), {
+  const search = fuzzSeed({ ...target, check }, SEED, { inputs: 5 }, { inputs: 1 }, takesUntimed)
+  await assert.rejects(search, {
     name: 'Counterexample',
     message: /planted.*The input: "/s,
   })

@@ -16,8 +16,8 @@ export type Stage = (typeof STAGES)[number]
 const KINDS: readonly (readonly [Kind, string])[] = [
   // Runs thirty clusters at once, which would starve other tests of CPU and be starved by them.
   ['conformance', 'test/end-to-end/check-planted-bugs.test.ts'],
-  // They compare CPU times, and other tests would slow a reader far more than the scan that it is compared with.
-  ['timed', 'test/fuzzing/{growth,search}.test.ts'],
+  // It compares CPU times, and other tests would slow a reader far more than the scan that it is compared with.
+  ['timed', 'test/fuzzing/growth.test.ts'],
   // It measures 400 µs to within 60 µs.
   ['timed', 'test/end-to-end/loopback.test.ts'],
   // Its member takes every core for a moment, which would stall the clusters of other tests.
