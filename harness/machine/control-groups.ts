@@ -20,3 +20,17 @@ export function controlGroups(
   const root = v1 ? join(ROOT, controller) : ROOT
   return { version: v1 ? 1 : 2, folders: withAncestors(group).map((path) => join(root, path)) }
 }
+
+/**
+ * Whether the scheduler has this process in the root group of the machine. Any other group has a share or a quota, which its
+ * threads use up whatever their priority. A container sees its own group as the root, but with the files of an inner group.
+ * `read` returns an empty text for a missing file.
+ */
+export function isInRootCpuGroup(read: (path: string) => string): boolean {
+  const { version, folders } = controlGroups('cpu', read('/proc/self/cgroup'))
+  const root = folders.at(-1) ?? ROOT
+  const has = (folder: string, name: string): boolean => read(join(folder, name)) !== ''
+  if (version === 1) return folders.length === 1 && has(root, 'cgroup.sane_behavior')
+  const isMachineRoot = has(root, 'cgroup.stat') && !has(root, 'cgroup.type')
+  return isMachineRoot && !folders.some((folder) => has(folder, 'cpu.weight'))
+}

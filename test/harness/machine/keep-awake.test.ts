@@ -4,21 +4,31 @@ import { syncBuiltinESMExports } from 'node:module'
 import os from 'node:os'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { isInRootCpuGroup } from '../../../harness/machine/control-groups.ts'
 import { HostWatch, keepAwake } from '../../../harness/machine/keep-awake.ts'
 import { descendantsOf, readCommandLine, readText } from '../../../harness/machine/process-info.ts'
 
 const SCHED_IDLE = '5'
 const POLICY_FIELD = 38
+const ROOT_OF_V2 = {
+  '/proc/self/cgroup': '0::/\n',
+  '/sys/fs/cgroup/cgroup.stat': 'nr_descendants 9\n',
+}
+const CONTAINER = { ...ROOT_OF_V2, '/sys/fs/cgroup/cgroup.type': 'domain\n' }
 
 /** A machine of two cores whose host took much CPU time long ago, and `stolenTicks` beside the last 200 that were used. */
-function pretend(t, { stolenTicks = 10, nice = 0, quota = 'max' } = {}) {
+function pretend(t, { stolenTicks = 10, nice = 0, groups = ROOT_OF_V2 } = {}) {
   const files = {
     '/proc/stat': 'cpu  9 0 9 9 0 0 0 5000 0 0\n',
-    '/proc/self/cgroup': '0::/\n',
-    '/sys/fs/cgroup/cpu.max': `${quota} 100000\n`,
+    ...groups,
   }
   const { readFileSync } = fs
-  t.mock.method(fs, 'readFileSync', (path, options) => files[path] ?? readFileSync(path, options))
+  t.mock.method(
+    fs,
+    'readFileSync',
+    (path, options) =>
+      files[path] ?? (`${path}`.startsWith('/sys/fs/cgroup') ? '' : readFileSync(path, options)),
+  )
   t.mock.method(os, 'availableParallelism', () => 2)
   t.mock.method(os, 'getPriority', () => nice)
   syncBuiltinESMExports()
@@ -58,10 +68,30 @@ for (const [name, machine] of [
   ['for steal time of the past', { stolenTicks: 0 }],
   ['for a trace of steal time', { stolenTicks: 1 }],
   ['under nice', { nice: 5 }],
-  ['within a quota that Node reports as the number of cores', { quota: '200000' }],
+  ['in a container', { groups: CONTAINER }],
 ]) {
   test(`nothing spins ${name}`, async (t) => {
     await using awake = await keepAwake(1000, pretend(t, machine))
     assert.equal(awake, undefined)
   })
 }
+
+test('only the root group of the machine has no share that idle loops could use up', () => {
+  const session = { ...ROOT_OF_V2, '/proc/self/cgroup': '0::/user.slice/session-1.scope\n' }
+  const v1 = { '/proc/self/cgroup': '1:cpu,cpuacct:/\n0::/\n' }
+  const rootOfV1 = { ...v1, '/sys/fs/cgroup/cpu/cgroup.sane_behavior': '0\n' }
+  const machines: Record<string, Record<string, string>> = {
+    'v2 root': ROOT_OF_V2,
+    'v2 without the controller': session,
+    'v2 slice': { ...session, '/sys/fs/cgroup/user.slice/cpu.weight': '100\n' },
+    'v2 container': CONTAINER,
+    'v1 root': rootOfV1,
+    'v1 group': { ...rootOfV1, '/proc/self/cgroup': '1:cpu,cpuacct:/docker/1f\n' },
+    'v1 container': v1,
+    unknown: {},
+  }
+  assert.deepEqual(
+    Object.keys(machines).filter((name) => isInRootCpuGroup((path) => machines[name][path] ?? '')),
+    ['v2 root', 'v2 without the controller', 'v1 root'],
+  )
+})
