@@ -2,6 +2,7 @@
  * Remembers the secrets that this process was given, in commands, inherited variables, `.env` files and members' settings, and
  * masks each kind of text. What counts as a secret is decided in `analysis/readers/logs/secrets/` alone.
  */
+
 import { existsSync } from 'node:fs'
 import { stripVTControlCharacters } from 'node:util'
 import { redact, redactAmidCode, secretsIn } from '../../analysis/readers/logs/redact.ts'
@@ -221,7 +222,7 @@ export function maskReport(text: string): string {
     .join('\n')
 }
 
-function maskRemembered(text: string): string {
+export function maskRemembered(text: string): string {
   if (searchedFolders.size === 0) rememberEnvironment()
   const masked = maskKnownCommands(text)
   return maskSpans(masked, allSecrets.spansIn(masked), MASK)
@@ -240,27 +241,4 @@ function maskKnownCommands(text: string): string {
 /** Whether a stored value, of any type, had credentials. */
 export function isMasked(value: unknown): boolean {
   return JSON.stringify(value).includes(MASK)
-}
-
-/**
- * Matches reads and writes on TCP sockets. strace cannot name the protocol of a socket in another network namespace, so
- * a telemetry export on such a socket is recognized by its `POST`.
- */
-const STREAM_DATA = /^[^"]*\b(?:readv?|writev?|send\w*|recv\w*)\(\d+<(?:TCP|socket[^"]*"POST )/
-const QUOTED = /"(?:[^"\\]|\\.)*"(?:\.\.\.)?/g
-
-/**
- * Removes TCP payloads from the lines of one strace capture, as `strace -s 0` would: a traced member sends its collector's
- * credentials in them. Byte counts and datagrams are kept, except for remembered secrets.
- */
-export function straceMasker(): (line: string) => string {
-  // A call that another thread interrupts has its socket in one line, and what it read in that thread's next one.
-  const unfinished = new Set<string | undefined>()
-  return (line) => {
-    const [thread] = line.split(' ', 1)
-    const isResumed = line.includes(' resumed>') && unfinished.delete(thread)
-    if (!isResumed && !STREAM_DATA.test(line)) return maskRemembered(line)
-    if (line.includes('<unfinished ...>')) unfinished.add(thread)
-    return line.replace(QUOTED, '""...')
-  }
 }

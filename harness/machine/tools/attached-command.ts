@@ -5,9 +5,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type RunningCommand, startCommand, stderrSummary } from '../command.ts'
-import { messageOf, UserError } from '../errors.ts'
-import { isRegular } from '../files/read.ts'
-import { rewriteLines } from '../files/rewrite-lines.ts'
+import { UserError } from '../errors.ts'
 import { refuseFullDisk } from '../files/writable.ts'
 import { readText, unlessGone } from '../process-info.ts'
 import { onlyOnce } from '../wait.ts'
@@ -38,8 +36,6 @@ export type AttachedCommand = {
   readonly suggestion: string
   /** How long the tool may take to flush its data, if longer than the default. */
   readonly detachMs?: number
-  /** Applied to each line of the capture once the tool has ended. */
-  readonly maskLine?: (line: string) => string
   /** Turns the tool's own file into the capture, after a tool that attached has ended. Returns a message per problem. */
   readonly convert?: () => Promise<readonly string[]>
 }
@@ -56,7 +52,6 @@ export async function attachCommand(
   const end = async (): Promise<readonly string[]> => [
     ...(await detach(command, running, pids)),
     ...(await diskProblems(capturePath)),
-    ...(await mask(command, capturePath)),
   ]
   try {
     await waitUntilAttached(command, running, { signal, capturePath })
@@ -128,14 +123,6 @@ function diskProblems(capturePath: string): Promise<readonly string[]> {
   return refuseFullDisk(capturePath).then(
     () => [],
     () => [`the disk is full, so ${capturePath} is incomplete`],
-  )
-}
-
-async function mask({ maskLine }: AttachedCommand, path: string): Promise<readonly string[]> {
-  if (maskLine === undefined || !isRegular(path)) return []
-  return rewriteLines(path, maskLine).then(
-    () => [],
-    (error) => [`the capture may still contain credentials: ${messageOf(error)}`],
   )
 }
 

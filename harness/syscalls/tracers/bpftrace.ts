@@ -5,10 +5,9 @@
 
 import { runCommand } from '../../machine/command.ts'
 import { installCommand } from '../../machine/doctor/tools.ts'
-import { createPrivate } from '../../machine/files/write.ts'
 import { readText } from '../../machine/process-info.ts'
 import { isUnconfinedRoot } from '../../machine/rights/restrictions.ts'
-import { attachCommand } from '../../machine/tools/attached-command.ts'
+import type { AttachedCommand } from '../../machine/tools/attached-command.ts'
 import {
   isAtLeast,
   namespaceProblem,
@@ -16,7 +15,8 @@ import {
   versionIn,
 } from '../../machine/tools/requirements.ts'
 import { type Tool, unavailable } from '../../machine/tools/tool.ts'
-import { bpftraceProgram, CAPTURE_MARK } from './bpftrace-program.ts'
+import { bpftraceProgram, CAPTURE_MARK, trimDatagram } from './bpftrace-program.ts'
+import { attachMasked } from './masked-capture.ts'
 import { openDescriptors } from './open-descriptors.ts'
 import { needsPrivileges } from './privileges.ts'
 import { namesOfCalls } from './syscall-names.ts'
@@ -46,7 +46,7 @@ export const bpftrace: Tool = {
   },
 
   async attach(options) {
-    const { pids, calls, capturePath } = options
+    const { pids, calls } = options
     const { stdout } = await runCommand('bpftrace', ['--version'], { install: INSTALL })
     const program = bpftraceProgram({
       pids,
@@ -55,20 +55,16 @@ export const bpftrace: Tool = {
       descriptors: await openDescriptors(pids),
       clock: isAtLeast(versionIn(stdout) ?? '0', MONOTONIC_SINCE) ? 'monotonic' : 'boot',
     })
-    // The trace has the start of each message, which may be secret.
-    await createPrivate(capturePath)
-    return attachCommand(
-      {
-        file: 'bpftrace',
-        args: ['-B', 'line', '-o', capturePath, '-e', program],
-        environment: MAP_CAPACITY,
-        install: INSTALL,
-        // bpftrace prints nothing before all of its probes are attached.
-        isWatching: () => readText(capturePath).includes(CAPTURE_MARK),
-        suggestion: 'Run swimbench doctor to check its requirements.',
-        detachMs: PRINTING_MS_MAX,
-      },
-      options,
-    )
+    const commandFor = (rawPath: string): AttachedCommand => ({
+      file: 'bpftrace',
+      args: ['-B', 'line', '-o', rawPath, '-e', program],
+      environment: MAP_CAPACITY,
+      install: INSTALL,
+      // bpftrace prints nothing before all of its probes are attached.
+      isWatching: () => readText(rawPath).includes(CAPTURE_MARK),
+      suggestion: 'Run swimbench doctor to check its requirements.',
+      detachMs: PRINTING_MS_MAX,
+    })
+    return await attachMasked(commandFor, trimDatagram, options)
   },
 }

@@ -8,13 +8,11 @@
  */
 
 import { readFileSync } from 'node:fs'
-import { straceMasker } from '../../machine/credentials.ts'
 import { installCommand } from '../../machine/doctor/tools.ts'
-import { createPrivate } from '../../machine/files/write.ts'
 import { namesIn, unlessGone } from '../../machine/process-info.ts'
 import { ptraceScope } from '../../machine/rights/restrictions.ts'
 import { remedyIfLacking } from '../../machine/rights/this-process.ts'
-import { attachCommand } from '../../machine/tools/attached-command.ts'
+import { type AttachedCommand, attachCommand } from '../../machine/tools/attached-command.ts'
 import type { CallFilter } from '../../machine/tools/call-filter.ts'
 import { isAtLeast, versionIn } from '../../machine/tools/requirements.ts'
 import {
@@ -23,6 +21,8 @@ import {
   type Tool,
   unavailable,
 } from '../../machine/tools/tool.ts'
+import { attachMasked } from './masked-capture.ts'
+import { straceMasker } from './strace-masker.ts'
 
 /** The first version that has all options below. */
 const VERSION_MIN = '5.10'
@@ -61,32 +61,33 @@ export const strace: Tool = {
     return { ok: true, version }
   },
 
-  attach: (options) => attachStrace([...ARGS, ...filterArguments(options.calls)], options),
+  async attach(options) {
+    const args = [...ARGS, ...filterArguments(options.calls)]
+    return await attachMasked(await straceCommand(args, options), straceMasker(), options)
+  },
 }
 
 /** Counts all calls and their wall-clock time by name, and writes their table when it is stopped. */
-export function attachStraceCounts(options: AttachOptions): Promise<Attachment> {
-  return attachStrace(['-f', '-c', '-w'], options)
+export async function attachStraceCounts(options: AttachOptions): Promise<Attachment> {
+  const commandFor = await straceCommand(['-f', '-c', '-w'], options)
+  return await attachCommand(commandFor(options.capturePath), options)
 }
 
-async function attachStrace(args: readonly string[], options: AttachOptions): Promise<Attachment> {
-  const { pids, capturePath } = options
+async function straceCommand(
+  args: readonly string[],
+  { pids }: AttachOptions,
+): Promise<(outputPath: string) => AttachedCommand> {
   const targets = pids.flatMap((pid) => ['-p', String(pid)])
-  // The trace has the contents of datagrams and files, which may be secret.
-  await createPrivate(capturePath)
-  return await attachCommand(
-    {
-      file: 'strace',
-      args: [...args, '-o', capturePath, ...targets],
-      install: 'sudo apt-get install strace',
-      maskLine: straceMasker(),
-      isWatching: (tracer) => pids.every((pid) => isTraced(pid, tracer)),
-      suggestion:
-        (await remedyIfLacking('attachOthers')) ??
-        "Detach any debugger first: a process can have only one tracer. Another user's process needs root.",
-    },
-    options,
-  )
+  const suggestion =
+    (await remedyIfLacking('attachOthers')) ??
+    "Detach any debugger first: a process can have only one tracer. Another user's process needs root."
+  return (outputPath) => ({
+    file: 'strace',
+    args: [...args, '-o', outputPath, ...targets],
+    install: 'sudo apt-get install strace',
+    isWatching: (tracer) => pids.every((pid) => isTraced(pid, tracer)),
+    suggestion,
+  })
 }
 
 /**

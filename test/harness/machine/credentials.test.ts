@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
-import { mkdir, mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -15,10 +15,8 @@ import {
   rememberName,
   rememberSecrets,
   rememberSettings,
-  straceMasker,
 } from '../../../harness/machine/credentials.ts'
 import { UserError } from '../../../harness/machine/errors.ts'
-import { rewriteLines } from '../../../harness/machine/files/rewrite-lines.ts'
 
 test('credentials in a command line are masked, and the rest is kept', () => {
   for (const [command, masked] of [
@@ -58,22 +56,6 @@ test('a command without credentials is left as it is', () => {
     rememberSecrets(command)
     assert.deepEqual([maskCommand(command), maskSecrets(command)], [command, command])
   }
-})
-
-test('a strace capture loses its TCP payloads and keeps its datagrams', async () => {
-  const capture = (payload: string): string =>
-    [
-      `7 1.5 writev(9<TCP:[a:1->b:2]>, [{iov_base=${payload}, iov_len=40}], 1) = 40`,
-      `7 1.6 write(9<socket:[5]>, ${payload}, 40 <unfinished ...>`,
-      '8 1.7 sendto(3<UDP:[a:1]>, "\\x53\\x57", 2, 0, NULL, 0) = 2\n',
-    ]
-      .join('\n')
-      .repeat(1000)
-  await using folder = await mkdtempDisposable(join(tmpdir(), 'strace-'))
-  const path = join(folder.path, 'strace.txt')
-  await writeFile(path, capture('"POST /?key=k HTTP/1.1\\r\\nx: \\"k\\""'))
-  await rewriteLines(path, straceMasker())
-  assert.equal(await readFile(path, 'utf8'), capture('""...'))
 })
 
 test('a secret that is a plain word is masked after its option and in foreign output, but not in results', () => {
@@ -345,14 +327,4 @@ test('a variable that is declared public keeps its value, unless that is also gi
     ownNames: [],
   })
   assert.deepEqual([BUILD, TOPIC, key].map(maskLog), [BUILD, TOPIC, '***'])
-})
-
-test('a TCP payload is also removed from a resumed call, and a datagram is not', () => {
-  const capture = (payload: string): string[] => [
-    '7 1.0 recvfrom(4<TCP:[85337]>,  <unfinished ...>',
-    '8 1.1 recvfrom(5<UDP:[85338]>,  <unfinished ...>',
-    '8 1.2 <... recvfrom resumed>"ping", 99, 0, NULL, NULL) = 4 <0.1>',
-    `7 1.3 <... recvfrom resumed>${payload}, 99, 0, NULL, NULL) = 5 <0.3>`,
-  ]
-  assert.deepEqual(capture('"token"').map(straceMasker()), capture('""...'))
 })

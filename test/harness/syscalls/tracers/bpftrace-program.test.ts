@@ -3,6 +3,7 @@ import { describe, test } from 'node:test'
 import {
   bpftraceProgram,
   CAPTURE_MARK,
+  trimDatagram,
 } from '../../../../harness/syscalls/tracers/bpftrace-program.ts'
 
 const names = new Map([
@@ -36,6 +37,14 @@ describe('the bpftrace program', () => {
     assert.ok(program.includes('if ($id == 44) { @call[tid] ='))
     assert.doesNotMatch(program, /299/)
     assert.ok(bpftraceProgram(request).includes('# calls 0=read 44=sendto 299=recvmmsg'))
+  })
+
+  test('leaves no bytes after a datagram, its first buffer or its address', () => {
+    const line = (words: string): string => `@odd_data[1, 1, 44, 5, 6, 9, 3, 0, 9, ${words}]: 1`
+    const all = 2n ** 64n - 1n
+    assert.equal(trimDatagram(line('2, -1, -1, -1, -1, -1, 99')), line(`2, 0, 0, ${all}, 255, 0`))
+    assert.equal(trimDatagram(line('10, 7, 8, -1, -1, -1, 2')), line('10, 7, 8, 65535, 0, 0'))
+    assert.equal(trimDatagram(line('2, -1, -1, -1').slice(0, -4)), '')
   })
 
   test('lists descriptors, except those whose text could break out of a string', () => {
