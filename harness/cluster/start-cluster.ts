@@ -43,7 +43,13 @@ import { outputObserver } from './processes/member-output.ts'
 import { unreachedMembers } from './processes/member-pid.ts'
 import { PhantomMembers } from './processes/phantom-members.ts'
 import { ProcessCluster, REPORT_MS_MAX } from './processes/process-cluster.ts'
-import { launchedFor, type ToolLaunch, traceable, variablesFor } from './processes/tool-launch.ts'
+import {
+  launchedFor,
+  type ToolLaunch,
+  traceable,
+  variablesFor,
+  withHiddenInspector,
+} from './processes/tool-launch.ts'
 import { seedFindings } from './recipe/failure-text.ts'
 import { addressingOf, type CompleteRecipe } from './recipe/recipe.ts'
 import type { Trial } from './recipe/trial.ts'
@@ -171,7 +177,7 @@ export async function startCluster(
   observer: ClusterObserver = {},
 ): Promise<StartedCluster> {
   spec.peers?.refuseImpossible(spec)
-  const { program, recipe, hosts, trial, launch = {} } = spec
+  const { program, recipe, hosts, trial } = spec
   await using resources = new AsyncDisposableStack()
   const probes: ProbeLog = new ProbeLog(
     () => cluster.report(REPORT_MS_MAX, NEVER),
@@ -179,6 +185,7 @@ export async function startCluster(
     () => packetObserver?.assumptions ?? [],
   )
   const { place, loopback, network, packetObserver } = await openNetwork(spec, probes, resources)
+  const launch = spec.launch && loopback ? withHiddenInspector(spec.launch) : (spec.launch ?? {})
   const networkLost = new AbortController()
   network?.failed.catch((error) => networkLost.abort(error))
   const environment = {

@@ -25,6 +25,7 @@ import {
 } from '../../analysis/readers/logs/secrets/settings.ts'
 import { maskSpans, type Span } from '../../analysis/readers/logs/secrets/spans.ts'
 import { envFilesAround, isEnvFile, variablesIn, workingFolder } from './files/env-files.ts'
+import { maskInspectorIds } from './inspector-ids.ts'
 
 export const MASK = '***'
 const PATH_CHARS_MAX = 1024
@@ -216,7 +217,7 @@ export function maskOutput(text: string): string {
 /** For a crash report, whose frames are still to be parsed. The lines that are quoted from it need `redact` too. */
 export function maskReport(text: string): string {
   const secretLines = new SecretLines()
-  return maskRemembered(stripVTControlCharacters(text))
+  return maskRemembered(maskInspectorIds(stripVTControlCharacters(text)))
     .split(/\r?\n/)
     .map((line) => secretLines.mask(line))
     .join('\n')

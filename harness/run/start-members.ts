@@ -67,7 +67,8 @@ export async function startMembers(run: Run, observer: MembersObserver): Promise
 /** Python is profiled from inside after the timed window, so it has to load the dormant hook at its start. */
 async function withPythonHook(run: Run): Promise<Pick<ClusterSpec, 'launch'>> {
   const { program } = run.plan.options
-  if (!dividesRoundTrips(run) || program.isBuiltIn) return {}
+  if (!dividesRoundTrips(run)) return {}
+  if (program.isBuiltIn) return { launch: { isTimed: true } }
   const { pythonLaunch } = await import('../profiles/python/hook-launch.ts')
   const { path } = run.resources.use(await temporaryFolder())
   return { launch: { ...(await pythonLaunch(path, program)), isTimed: true } }

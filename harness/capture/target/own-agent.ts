@@ -3,7 +3,12 @@ import { randomInt } from 'node:crypto'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
 import type { LaunchedProcess } from '../../cluster/processes/launched-process.ts'
-import { launchedFor, type ToolLaunch, traceable } from '../../cluster/processes/tool-launch.ts'
+import {
+  launchedFor,
+  type ToolLaunch,
+  traceable,
+  withHiddenInspector,
+} from '../../cluster/processes/tool-launch.ts'
 import { startAgent } from '../../cluster/start-agent.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { onAbort } from '../../machine/wait.ts'
@@ -37,7 +42,7 @@ export async function startOwnAgent(address: string, options: StartAgent): Promi
     joined.reject(new UserError(message, { suggestion: EARLY_EXIT_ADVICE }))
   }
   joined.promise.catch(() => {})
-  const program = traceable(launchedFor(ownAgent(), options))
+  const program = traceable(launchedFor(ownAgent(), withHiddenInspector(options)))
   let agent: StartedMember | undefined
   using _abort = onAbort(signal, () => joined.reject(signal.reason))
   try {

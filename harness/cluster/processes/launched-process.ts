@@ -16,6 +16,7 @@ import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import { type Exit, endWithin } from '../../machine/command.ts'
 import { maskLog, maskReport } from '../../machine/credentials.ts'
 import { UserError } from '../../machine/errors.ts'
+import { noteInspectorIds } from '../../machine/inspector-ids.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { isStopped } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
@@ -544,6 +545,7 @@ export class LaunchedProcess {
 
   /** Removes colours, and the secrets that only earlier lines reveal. It must also see the lines that a flood loses. */
   #logLine(line: string, stream: 'stdout' | 'stderr'): string {
+    noteInspectorIds(line)
     return this.#secretLines[stream].mask(plainLine(line))
   }
 

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
 import { findProgram } from '../../machine/command.ts'
+import { HIDE_INSPECTOR_ID } from '../../machine/inspector-ids.ts'
 import { isNodeExecutable } from '../../machine/node-executable.ts'
 import { admittingTracers } from '../../machine/rights/admit-tracers.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
@@ -74,6 +75,20 @@ export function launchedFor(
       ]
       return { ...command, args, ...(cwd !== undefined && { cwd }) }
     },
+  }
+}
+
+/**
+ * For members whose ports other users can reach. The variable reaches a Node behind a wrapper, and the option one whose command
+ * replaces the variable.
+ */
+export function withHiddenInspector<Launch extends ToolLaunch>(launch: Launch): Launch {
+  const { environment, nodeOptions = [] } = launch
+  const own = environment?.['NODE_OPTIONS'] ?? process.env['NODE_OPTIONS'] ?? ''
+  return {
+    ...launch,
+    environment: { ...environment, NODE_OPTIONS: `${own} ${HIDE_INSPECTOR_ID}`.trim() },
+    nodeOptions: [...nodeOptions, HIDE_INSPECTOR_ID],
   }
 }
 

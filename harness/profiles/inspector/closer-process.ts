@@ -19,7 +19,7 @@ async function findAddress(): Promise<string | undefined> {
 
 const address = (await text(process.stdin)) || (await findAddress())
 if (address !== undefined) {
-  const connection = await connectDirectly(address, () => {}, NEVER)
+  const connection = await connectDirectly({ address }, () => {}, NEVER)
   connection.send(JSON.stringify({ id: 0, ...CLOSE_COMMAND }))
   setTimeout(() => process.exit(), CLOSE_MS_MAX).unref()
 }

@@ -10,6 +10,9 @@ export interface Connection {
   readonly closed: Promise<void>
 }
 
+/** Whether messages go through the inspector's port, or that is closed in favour of `bridge.ts`. */
+export type Route = 'port' | 'bridge'
+
 export type Receive = (message: string) => void
 
 /** The command that closes the inspector. Node before 22.3 has `require` here, and no `getBuiltinModule`. */
@@ -21,16 +24,18 @@ export const CLOSE_COMMAND = {
   },
 } as const
 
-const ANSWER_MS_MAX = 10_000
+export const ANSWER_MS_MAX = 10_000
 
-/** `address` is the `host:port` on which the inspector listens. */
+/** `address` is the `host:port` on which the inspector listens. Without `id`, the inspector is asked for it. */
+export type Endpoint = { readonly address: string; readonly id?: string | undefined }
+
 export async function connectDirectly(
-  address: string,
+  { address, id }: Endpoint,
   receive: Receive,
   signal: AbortSignal,
 ): Promise<Connection> {
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS_MAX)])
-  const socket = new WebSocket(await askForUrl(address, deadline))
+  const socket = new WebSocket(id ? `ws://${address}/${id}` : await askForUrl(address, deadline))
   const opened = Promise.withResolvers<void>()
   const closed = Promise.withResolvers<void>()
   socket.onopen = () => opened.resolve()

@@ -1,13 +1,22 @@
 /**
  * Opens the inspector of a running Node process with SIGUSR1, and finds it by the socket on which the process then
- * listens. While the inspector is open, every user in the process's network namespace can connect to it.
+ * listens. That port stays open only where no other user can use it: in a member's own network namespace, or if only we know its id.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { messageOf, UserError } from '../../machine/errors.ts'
+import { isRegular } from '../../machine/files/read.ts'
+import { inspectorIdsIn, printedInspectorIds } from '../../machine/inspector-ids.ts'
 import { portOwner } from '../../machine/port-owner.ts'
 import { readText } from '../../machine/process-info.ts'
 import type { BoundSocket } from '../../machine/socket-table.ts'
-import { type Connection, connectDirectly, type Receive } from './connection.ts'
+import { connectThroughBridge } from './bridge.ts'
+import {
+  type Connection,
+  connectDirectly,
+  type Endpoint,
+  type Receive,
+  type Route,
+} from './connection.ts'
 import {
   listeningSockets,
   localAddress,
@@ -29,6 +38,7 @@ export type InspectorPort = {
   /** It was open although the process has no `--inspect` option, as after a signal from a tool that did not close it. */
   readonly wasLeftOpen: boolean
   connect(receive: Receive, signal: AbortSignal): Promise<Connection>
+  isOpen(): Promise<boolean>
   /** Waits until the inspector is closed. Returns false on timeout. */
   closed(): Promise<boolean>
   /** Ends the helper that would close the inspector if this process were killed. */
@@ -48,19 +58,26 @@ const PICK_A_PORT = 'NODE_OPTIONS=--inspect-port=0'
 /** `isOurs`: swimbench started the process, which therefore ends with it. */
 export type InspectedProcess = { readonly pid: number; readonly isOurs: boolean }
 
+type Access = Endpoint & { readonly route: Route }
+
 export async function openInspector(
   { pid, isOurs }: InspectedProcess,
   signal: AbortSignal,
 ): Promise<InspectorPort> {
-  const { inspectorPort, opensOnSignal, opensAtStart } = requireNode(pid)
+  const { inspectorPort, opensOnSignal, opensAtStart, hidesId } = requireNode(pid)
   // This is checked before the signal, because an inspector that cannot be reached cannot be closed either.
   if (isInOtherNetwork(pid)) await requireEnterable(pid)
   const socketsBefore = await listeningSockets(pid)
   const alreadyOpen = (socket: BoundSocket): InspectorPort => ({
-    ...portAt(pid, socket),
+    ...portAt(pid, socket, accessToOpen(socket)),
     wasOpen: true,
     wasLeftOpen: !isOurs && !opensAtStart,
   })
+  if (hidesId && !isOurs) {
+    throw new UserError(`process ${pid} tells the id of its inspector only to its own stderr`, {
+      suggestion: USE_PERF,
+    })
+  }
   const existingSocket =
     inspectorPort === ANY_PORT && opensAtStart
       ? await inspectorAmong(pid, socketsBefore, signal)
@@ -72,7 +89,12 @@ export async function openInspector(
     })
   }
   refuseOwnListener({ pid, isOurs }, inspectorPort)
-  const opened = await openBySignal({ pid, isOurs }, socketsBefore.map(localAddress), signal)
+  const opened = await openBySignal(
+    { pid, isOurs },
+    hidesId,
+    socketsBefore.map(localAddress),
+    signal,
+  )
   if (opened !== undefined) return opened
   // The signal also has no effect if an earlier one has opened the inspector.
   if (inspectorPort === ANY_PORT && !opensAtStart) {
@@ -104,12 +126,14 @@ function refuseOwnListener({ pid, isOurs }: InspectedProcess, port: number): voi
 
 async function openBySignal(
   { pid, isOurs }: InspectedProcess,
+  hidesId: boolean,
   knownAddresses: readonly string[],
   signal: AbortSignal,
 ): Promise<InspectorPort | undefined> {
   // It starts before the signal, so that there is no moment at which a kill would leave the inspector open.
   const closer = isOurs ? undefined : await startCloser(pid, knownAddresses)
   const dismissCloser = async () => await closer?.stop()
+  const earlierIds = new Set(hidesId ? hiddenAccesses(pid).map(({ id }) => id) : [])
   try {
     process.kill(pid, 'SIGUSR1')
     const socket = await nextSocket(pid, knownAddresses, signal)
@@ -117,14 +141,53 @@ async function openBySignal(
       await dismissCloser()
       return undefined
     }
-    closer?.write(localAddress(socket))
-    return { ...portAt(pid, socket), dismissCloser }
+    const address = localAddress(socket)
+    closer?.write(address)
+    const route = isOurs && isInOtherNetwork(pid) ? 'port' : 'bridge'
+    const access: Access = hidesId
+      ? await nextAccess(pid, address, earlierIds, signal)
+      : { address, route }
+    return { ...portAt(pid, socket, access), dismissCloser }
   } catch (error) {
     // After Ctrl-C, the inspector may still be about to open.
     closer?.stdin?.end()
     await closer?.endWithin(CLOSE_MS_MAX)
     throw error
   }
+}
+
+function accessToOpen(socket: BoundSocket): Access {
+  const address = localAddress(socket)
+  return { address, id: printedInspectorIds().get(address), route: 'port' }
+}
+
+/** The inspectors whose ids members have printed. If this member's stderr is a file, others may read its id too. */
+function hiddenAccesses(pid: number): Access[] {
+  const stderr = `/proc/${pid}/fd/2`
+  const logged = inspectorIdsIn(isRegular(stderr) ? readText(stderr) : '')
+  return [
+    ...[...printedInspectorIds()].map(([address, id]): Access => ({ address, id, route: 'port' })),
+    ...[...logged].map(([address, id]): Access => ({ address, id, route: 'bridge' })),
+  ]
+}
+
+/** An inspector gets a new id each time that it opens. */
+async function nextAccess(
+  pid: number,
+  address: string,
+  earlierIds: ReadonlySet<Access['id']>,
+  signal: AbortSignal,
+): Promise<Access> {
+  for (let waitedMs = 0; waitedMs < OPEN_MS_MAX; waitedMs += POLL_MS) {
+    const access = hiddenAccesses(pid).find(
+      (one) => one.address === address && !earlierIds.has(one.id),
+    )
+    if (access !== undefined) return access
+    await sleep(POLL_MS, undefined, { signal })
+  }
+  throw new NoInspectorError('the member discards its stderr, which has the id of its inspector', {
+    suggestion: `Do not redirect its stderr. ${USE_PERF}`,
+  })
 }
 
 /**
@@ -141,7 +204,7 @@ async function inspectorAmong(
   for (const socket of sockets.filter(({ port }) => port >= portMin)) {
     const deadline = AbortSignal.any([signal, AbortSignal.timeout(OPEN_MS_MAX)])
     try {
-      const connection = await connect(pid, localAddress(socket), () => {}, deadline)
+      const connection = await connect(pid, accessToOpen(socket), () => {}, deadline)
       connection.close()
       return socket
     } catch {
@@ -151,15 +214,16 @@ async function inspectorAmong(
   return undefined
 }
 
-function portAt(pid: number, socket: BoundSocket): InspectorPort {
+function portAt(pid: number, socket: BoundSocket, access: Access): InspectorPort {
+  const isOpen = async (): Promise<boolean> =>
+    (await listeningSockets(pid)).some(({ inode }) => inode === socket.inode)
   return {
     wasOpen: false,
     wasLeftOpen: false,
-    connect: (receive, signal) => connect(pid, localAddress(socket), receive, signal),
+    connect: (receive, signal) => connect(pid, access, receive, signal),
+    isOpen,
     async closed() {
       const deadlineMs = performance.now() + CLOSE_MS_MAX
-      const isOpen = async () =>
-        (await listeningSockets(pid)).some(({ inode }) => inode === socket.inode)
       while (await isOpen()) {
         if (performance.now() > deadlineMs) return false
         await sleep(POLL_MS)
@@ -171,14 +235,15 @@ function portAt(pid: number, socket: BoundSocket): InspectorPort {
 
 async function connect(
   pid: number,
-  address: string,
+  { address, id, route }: Access,
   receive: Receive,
   signal: AbortSignal,
 ): Promise<Connection> {
+  const connectHere = route === 'bridge' ? connectThroughBridge : connectDirectly
   try {
     return isInOtherNetwork(pid)
-      ? await connectThroughRelay(pid, address, receive, signal)
-      : await connectDirectly(address, receive, signal)
+      ? await connectThroughRelay(pid, address, route, receive, signal)
+      : await connectHere({ address, id }, receive, signal)
   } catch (error) {
     signal.throwIfAborted()
     throw new UserError(

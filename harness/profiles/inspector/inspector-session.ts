@@ -64,6 +64,7 @@ export class InspectorSession implements AsyncDisposable {
       },
     })
     this.threads.add(this.#client.main)
+    if (!(await this.#port.isOpen())) await this.#port.dismissCloser?.()
   }
 
   #isAlive(): boolean {
@@ -79,7 +80,7 @@ export class InspectorSession implements AsyncDisposable {
     try {
       const client = this.#client?.isClosed === false ? this.#client : await this.#reconnect()
       if (client === undefined) return []
-      if (this.#port.wasOpen || this.#isEnding) {
+      if (this.#port.wasOpen || this.#isEnding || !(await this.#port.isOpen())) {
         const disabled = [...this.threads].map((thread) => thread.call('Profiler.disable'))
         await Promise.allSettled(disabled)
         await client.close()
@@ -102,7 +103,7 @@ export class InspectorSession implements AsyncDisposable {
 
   /** Connects again if the connection failed or broke. Undefined if the inspector does not need to be closed. */
   async #reconnect(): Promise<InspectorClient | undefined> {
-    if (!this.#isAlive() || this.#port.wasOpen) return undefined
+    if (!this.#isAlive() || this.#port.wasOpen || !(await this.#port.isOpen())) return undefined
     return InspectorClient.open(this.#port, AbortSignal.timeout(5000))
   }
 }

@@ -5,6 +5,7 @@
 import { constants } from 'node:os'
 import { isAgentCommand } from '../../capture/target/probe-rate.ts'
 import { UserError } from '../../machine/errors.ts'
+import { HIDE_INSPECTOR_ID } from '../../machine/inspector-ids.ts'
 import {
   executableOf,
   readCommandLine,
@@ -21,6 +22,8 @@ export type NodeProcess = {
   readonly opensOnSignal: boolean | undefined
   /** It has an option that opens its inspector. */
   readonly opensAtStart: boolean
+  /** Its inspector prints its id, and does not tell it over HTTP. */
+  readonly hidesId: boolean
 }
 
 const DEFAULT_PORT = 9229
@@ -62,6 +65,7 @@ export function requireNode(pid: number): NodeProcess {
     inspectorPort: port === undefined ? DEFAULT_PORT : Number(port),
     opensOnSignal: status === '' ? undefined : catches(status, 'SIGUSR1'),
     opensAtStart: options.some((option) => /^--inspect(?:[-_]brk|[-_]wait)?(?:=|$)/.test(option)),
+    hidesId: options.includes(HIDE_INSPECTOR_ID),
   }
 }
 

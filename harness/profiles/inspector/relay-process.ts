@@ -1,13 +1,14 @@
 /**
  * A process that runs in the network namespace of a Node process, and connects its own stdin and stdout to that
- * process's inspector. Its first argument is the inspector's address. It prints an empty line once it is connected, and
+ * process's inspector. Its arguments are the inspector's address and a `Route`. It prints an empty line once it is connected, and
  * disconnects when its input ends.
  */
 import { messageOf } from '../../machine/errors.ts'
 import { NEVER } from '../../machine/wait.ts'
+import { connectThroughBridge } from './bridge.ts'
 import { type Connection, connectDirectly, messagesIn } from './connection.ts'
 
-const [address = ''] = process.argv.slice(2)
+const [address = '', route] = process.argv.slice(2)
 const print = (line: string): void => void process.stdout.write(`${line}\n`)
 // Writing fails once swimbench has been killed.
 process.stdout.on('error', () => {})
@@ -18,7 +19,8 @@ async function relay(connection: Connection): Promise<void> {
 }
 
 try {
-  const connection = await connectDirectly(address, print, NEVER)
+  const connect = route === 'bridge' ? connectThroughBridge : connectDirectly
+  const connection = await connect({ address }, print, NEVER)
   print('')
   void connection.closed.then(() => process.stdout.write('', () => process.exit()))
   await relay(connection)

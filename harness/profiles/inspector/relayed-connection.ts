@@ -18,7 +18,7 @@ import { inNetworkOfProcess } from '../../machine/namespaces.ts'
 import { hasProc } from '../../machine/process-info.ts'
 import { isPrivileged } from '../../machine/sudo/sudo-user.ts'
 import { onAbort } from '../../machine/wait.ts'
-import { type Connection, messagesIn, type Receive } from './connection.ts'
+import { type Connection, messagesIn, type Receive, type Route } from './connection.ts'
 
 const RELAY = fileURLToPath(new URL(`./relay-process${extname(import.meta.url)}`, import.meta.url))
 const CLOSER = fileURLToPath(
@@ -44,10 +44,11 @@ export async function requireEnterable(pid: number): Promise<void> {
 export async function connectThroughRelay(
   pid: number,
   address: string,
+  route: Route,
   receive: Receive,
   signal: AbortSignal,
 ): Promise<Connection> {
-  const relay = await startHelper(pid, [RELAY, address], { outlives: false })
+  const relay = await startHelper(pid, [RELAY, address, route], { outlives: false })
   using _abort = onAbort(signal, () => relay.stop())
   const messages = messagesIn(relay.stdout)
   const greeting = await messages.next()

@@ -6,10 +6,14 @@ import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Watch } from '../../../../harness/capture/record-capture.ts'
 import { openTarget } from '../../../../harness/capture/target/target.ts'
+import { withHiddenInspector } from '../../../../harness/cluster/processes/tool-launch.ts'
 import { type RunningCommand, startCommand } from '../../../../harness/machine/command.ts'
+import { maskLog } from '../../../../harness/machine/credentials.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
+import { noteInspectorIds } from '../../../../harness/machine/inspector-ids.ts'
 import { boundSockets, heldBy } from '../../../../harness/machine/port-owner.ts'
 import { takePorts } from '../../../../harness/machine/ports.ts'
+import { readThreads } from '../../../../harness/machine/process-info.ts'
 import type { Profiled } from '../../../../harness/profiles/backend.ts'
 import { BACKENDS, chooseProfiler } from '../../../../harness/profiles/backends.ts'
 import { inspector } from '../../../../harness/profiles/inspector/inspector.ts'
@@ -79,17 +83,45 @@ describe('the inspector backend', () => {
     })
   })
 
-  test('needs no flags of the process, and closes what it opened', async () => {
+  test('needs no flags of the process, and has closed its port before it samples', async () => {
     const { process: chatting, chat } = await startChatting()
     await using _ = chatting
     const watching = await watch(chatting.pid)
-    assert.equal(await listening(chatting.pid), 1)
+    assert.equal(await listening(chatting.pid), 0)
     await chat()
     const { profiles, warnings } = await watching.stop()
     assert.deepEqual(warnings, [])
     assert.ok(profiles[0] !== undefined && functionsOf(profiles[0]).length > 0)
+    assert.deepEqual(
+      profiles[0].threads.map(({ name }) => name),
+      ['main'],
+    )
     assert.equal(await listening(chatting.pid), 0)
     await chat()
+  })
+
+  test('samples a main thread that never yields', async () => {
+    const script = `${HOT}; require('node:fs').writeSync(1, 'up\\n'); for (;;) spin()`
+    await using running = await startNode(script, [ON_ANY_PORT])
+    const { profiles, warnings } = await (await watch(running.pid)).stop()
+    assert.deepEqual([profiles.length, warnings], [1, []])
+  })
+
+  test("takes a member's hidden id from its output, each time, and masks it there", async () => {
+    const [port] = await takePorts('127.0.0.1', 0, 1)
+    const { nodeOptions } = withHiddenInspector({ nodeOptions: [`--inspect-port=${port}`] })
+    await using running = await startNode('setInterval(() => {}, 1000)', nodeOptions)
+    running.readStderr(noteInspectorIds)
+    for (const _time of [1, 2]) {
+      await using session = await InspectorSession.open({ pid: running.pid, isOurs: true }, signal)
+      assert.equal((await fetch(`http://127.0.0.1:${port}/json/list`)).status, 404)
+      assert.deepEqual(await session.release(), [])
+    }
+    assert.equal(
+      maskLog(running.stderrTail).split('\n')[0],
+      `Debugger listening on ws://127.0.0.1:${port}/***`,
+    )
+    assert.equal(await listening(running.pid), 0)
   })
 
   test('leaves an inspector open that was open before', async () => {
@@ -124,7 +156,7 @@ describe('the inspector backend', () => {
     )
   })
 
-  test('closes the inspector after swimbench is killed', async () => {
+  test('leaves no thread in the process after swimbench is killed', async () => {
     await using running = await startNode('setInterval(() => {}, 1000)', [ON_ANY_PORT])
     const module = import.meta.resolve(
       '../../../../harness/profiles/inspector/inspector-session.ts',
@@ -134,10 +166,12 @@ describe('the inspector backend', () => {
       await InspectorSession.open({ pid: ${running.pid}, isOurs: false }, new AbortController().signal)`,
       ['--input-type=module'],
     )
-    assert.equal(await listening(running.pid), 1)
+    const hasBridge = (): boolean =>
+      readThreads(running.pid).some(({ name }) => name === 'swimbench')
+    assert.ok(hasBridge())
     profiler.signal('SIGKILL')
     const deadline = AbortSignal.timeout(30_000)
-    while ((await listening(running.pid)) > 0) await sleep(20, undefined, { signal: deadline })
+    while (hasBridge()) await sleep(20, undefined, { signal: deadline })
     assert.equal(running.exit, undefined)
   })
 
