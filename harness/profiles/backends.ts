@@ -5,7 +5,6 @@ import type { MemberLauncher } from '../capture/target/target-or-cluster.ts'
 import { nodeIndex } from '../cluster/processes/tool-launch.ts'
 import { thisMachine } from '../machine/doctor/examine.ts'
 import { messageOf } from '../machine/errors.ts'
-import { readText } from '../machine/process-info.ts'
 import { pidsOfTree } from '../machine/process-tree.ts'
 import { requireAvailable } from '../machine/tools/tool.ts'
 import { sampleCommand } from '../subjects/sample-command.ts'
@@ -16,8 +15,9 @@ import { asyncProfiler } from './jvm/async-profiler.ts'
 import { askJvm } from './jvm/attach.ts'
 import { perf } from './perf/perf.ts'
 import { runtimeOf } from './process-runtime.ts'
+import { pythonLaunch } from './python/hook-launch.ts'
 import { fallsShort, pySpy, whyUnreadable } from './python/py-spy.ts'
-import { perfMapPath } from './symbols/perf-map.ts'
+import { MAP_FOLDER_VARIABLE, perfMapPath } from './symbols/perf-map.ts'
 import { zeroX } from './zero-x/zero-x.ts'
 
 export const BACKENDS: Readonly<Record<BackendName, Backend>> = {
@@ -48,10 +48,24 @@ export function withoutMemoryReducer(launcher: MemberLauncher): MemberLauncher {
   return {
     name: launcher.name,
     attaches: launcher.attaches,
-    launch(folder, program) {
-      const launch = launcher.launch(folder, program)
+    async launch(folder, program) {
+      const launch = await launcher.launch(folder, program)
       if (program?.isOurs !== false) return launch
       return { ...launch, nodeOptions: [...(launch.nodeOptions ?? []), '--no-memory-reducer'] }
+    },
+  }
+}
+
+/** Keeps the members' perf maps in a temporary folder. Python writes its map to /tmp, and needs our hook to move it. */
+export function withMapsIn(mapFolder: string, launcher: MemberLauncher): MemberLauncher {
+  if (!launcher.attaches) return launcher
+  return {
+    name: launcher.name,
+    attaches: true,
+    async launch(_, program) {
+      const launch = await launcher.launch(mapFolder, program)
+      if (program === undefined || !launch.environment?.[MAP_FOLDER_VARIABLE]) return launch
+      return { ...launch, ...(await pythonLaunch(mapFolder, program, { hasSampler: false })) }
     },
   }
 }
@@ -89,7 +103,7 @@ export async function choosePythonProfiler(
 ): Promise<Backend> {
   const machine = thisMachine()
   if (!(await pySpy.availability(machine)).ok) return perf
-  const prefersPerf = readText(perfMapPath(pid)) !== '' || fallsShort(pidsOfTree(pid), frequencyHz)
+  const prefersPerf = perfMapPath(pid) !== undefined || fallsShort(pidsOfTree(pid), frequencyHz)
   if (prefersPerf && (await perf.availability(machine)).ok) return perf
   const problem = await whyUnreadable(pid, machine)
   if (problem === undefined) return pySpy

@@ -1,5 +1,6 @@
 /** The language runtime of a process, which decides how it is profiled. */
 
+import { existsSync } from 'node:fs'
 import { ElfFile } from '../machine/elf-file.ts'
 import { executableOf, readText } from '../machine/process-info.ts'
 import { isGoBinary } from './symbols/go-table.ts'
@@ -25,4 +26,10 @@ export function runtimeOf(pid: number): Runtime {
   if (/^python[\d.]*\w?(?: \(deleted\))?$/.test(executableOf(pid) ?? '')) return 'python'
   using elf = ElfFile.open(`/proc/${pid}/exe`)
   return elf !== undefined && isGoBinary(elf) ? 'go' : 'native'
+}
+
+/** The path of a file in the /tmp of a running process, which may be a private one. */
+export function inTmpOf(pid: number, name: string): string {
+  const folder = `/proc/${pid}/root/tmp`
+  return `${existsSync(folder) ? folder : '/tmp'}/${name}`
 }

@@ -30,6 +30,7 @@ import {
 } from '../capture/target/target-or-cluster.ts'
 import { thisMachine } from '../machine/doctor/examine.ts'
 import { UserError } from '../machine/errors.ts'
+import { temporaryFolder } from '../machine/files/temporary-folder.ts'
 import { refuse } from '../machine/option.ts'
 import { refuseOnWindows } from '../machine/platform.ts'
 import { readCommandLine } from '../machine/process-info.ts'
@@ -43,6 +44,7 @@ import {
   chooseProfiler,
   choosePythonProfiler,
   FOR_ANY_PROFILER,
+  withMapsIn,
   withoutMemoryReducer,
 } from './backends.ts'
 import { NoInspectorError } from './inspector/inspector-port.ts'
@@ -285,7 +287,11 @@ async function profile(
   const note = (text: string) => observer.note(text)
   await plannedBackend.prepare?.(note)
   const launcher = choosesByRuntime(options) ? FOR_ANY_PROFILER : plannedBackend
-  await using target = await capture.open(options, withoutMemoryReducer(launcher))
+  await using maps = await temporaryFolder()
+  await using target = await capture.open(
+    options,
+    withMapsIn(maps.path, withoutMemoryReducer(launcher)),
+  )
   const maySwitchBackend = choosesByRuntime(options) && target.isOurs
   const backend = maySwitchBackend
     ? await profilerFor(target.pid, plannedBackend, note, options)

@@ -68,7 +68,7 @@ export interface MemberLauncher {
   /** Whether the tool can attach to a running process. If not, it starts a Node.js member as its child. */
   readonly attaches: boolean
   /** `folder`: where the tool may write files of its own. */
-  launch(folder: string, program?: MemberProgram): ToolLaunch
+  launch(folder: string, program?: MemberProgram): ToolLaunch | Promise<ToolLaunch>
 }
 
 type ProfilerLaunch = { readonly tool: MemberLauncher; readonly folder: string }
@@ -124,7 +124,7 @@ export async function openTargetOrCluster(
     options.keyFile === undefined ? await localClusterKey(join) : resolve(options.keyFile)
   if (running !== undefined || join.length > 0) {
     const protocol = configFrom('default', probeIntervalMs === undefined ? {} : { probeIntervalMs })
-    const launch = profiler?.tool.launch(profiler.folder)
+    const launch = await profiler?.tool.launch(profiler.folder)
     const start = { join, keyFile, signal, protocol, reportMs: REPORT_MS, ...launch }
     const target = await openTarget(request, start)
     if (target.isOurs) note?.(`Started an agent on ${target.address}, pid ${target.pid}.`)
@@ -165,7 +165,7 @@ export async function openTargetOrCluster(
     signal,
     nodes,
     updates,
-    launch: profiler?.tool.launch(profiler.folder, subject.program) ?? {},
+    launch: (await profiler?.tool.launch(profiler.folder, subject.program)) ?? {},
     outputPath: options.outputPath,
     note,
   })

@@ -2,6 +2,7 @@
 import type { ToolLaunch } from '../../cluster/processes/tool-launch.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import type { SideName } from '../../measurements/side-names.ts'
+import { nodeOptionsForPerf } from '../../profiles/perf/node-options.ts'
 import { perf } from '../../profiles/perf/perf.ts'
 import { pythonLaunch } from '../../profiles/python/hook-launch.ts'
 import type { Sides } from '../blocks/block-trials.ts'
@@ -20,7 +21,8 @@ export async function openLaunches(
   const launchOf = async (side: SideName): Promise<ToolLaunch> => {
     const { program } = builds[side]
     const { path } = resources.use(await temporaryFolder())
-    const forPerf = perf.launch(path)
+    const nodeOptions = await nodeOptionsForPerf(path, program)
+    const forPerf = { ...(await perf.launch(path)), nodeOptions }
     const { environment: _, javaOptions: _j, withoutInlining: _w, ...harmless } = forPerf
     return { ...(use === 'timed' ? harmless : forPerf), ...(await pythonLaunch(path, program)) }
   }

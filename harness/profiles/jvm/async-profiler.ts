@@ -16,7 +16,7 @@ import { readText } from '../../machine/process-info.ts'
 import { unavailable } from '../../machine/tools/tool.ts'
 import type { Backend, Profiled } from '../backend.ts'
 import { runtimeOf } from '../process-runtime.ts'
-import { askJvm, attachSocket } from './attach.ts'
+import { askJvm, leftoverSocket } from './attach.ts'
 import { downloadLibrary, libraryPath, VERSION } from './download.ts'
 import { jvmLaunch } from './jvm-launch.ts'
 
@@ -30,7 +30,7 @@ export const asyncProfiler: Backend = {
   supportsOffCpu: false,
   // The frequency is capped because each sample costs a signal and a stack walk inside the JVM.
   frequencyHzMax: 9973,
-  launch: (_, program) => ({ ...jvmLaunch(program), leftovers: (pid) => [attachSocket(pid)] }),
+  launch: (_, program) => ({ ...jvmLaunch(program), leftovers: (pid) => [leftoverSocket(pid)] }),
   members: (target) =>
     target.memberPids().map((pids) => pids.filter((pid) => runtimeOf(pid) === 'jvm')),
   prepare: downloadLibrary,

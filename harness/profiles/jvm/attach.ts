@@ -7,6 +7,8 @@ import { text } from 'node:stream/consumers'
 import { findProgram, runCommand } from '../../machine/command.ts'
 import { readProcess, readText } from '../../machine/process-info.ts'
 import { withRootId } from '../../machine/sudo/sudo-user.ts'
+import { onDisk, viewOf } from '../../machine/views/view.ts'
+import { inTmpOf } from '../process-runtime.ts'
 
 const TIMEOUT_MS = 20_000
 const SIGQUIT_BIT = 1n << 2n
@@ -27,8 +29,14 @@ export function jvmEnvironment(further: readonly string[] = []): Record<string, 
   return { JAVA_TOOL_OPTIONS: options.join(' ').trim() }
 }
 
+/** For a running JVM. */
 export function attachSocket(pid: number): string {
-  return `/tmp/.java_pid${pid}`
+  return inTmpOf(pid, `.java_pid${pid}`)
+}
+
+/** The path at which the attach socket of a running JVM stays if that is killed. */
+export function leftoverSocket(pid: number): string {
+  return onDisk(`/tmp/.java_pid${pid}`, viewOf(pid))
 }
 
 /** Returns the JVM's answer. Throws if it cannot be reached or refuses. */

@@ -8,7 +8,7 @@ import { readText } from '../../machine/files/read.ts'
 import { refuseFullDisk } from '../../machine/files/writable.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
 import { asyncProfiler, sendCommand } from '../jvm/async-profiler.ts'
-import { askJvm, attachSocket, jvmEnvironment } from '../jvm/attach.ts'
+import { askJvm, jvmEnvironment, leftoverSocket } from '../jvm/attach.ts'
 import { libraryPath, VERSION } from '../jvm/download.ts'
 import { type MemoryProfiler, type Reading, watchReadings } from './memory-profiler.ts'
 
@@ -65,7 +65,7 @@ function samplingEvery(intervalBytes: number, scratch: string): MemoryProfiler {
   return {
     name: 'async-profiler',
     version: VERSION,
-    launch: { environment, leftovers: (pid) => [attachSocket(pid)] },
+    launch: { environment, leftovers: (pid) => [leftoverSocket(pid)] },
     watch: (target) =>
       watchReadings(target, (isLast) =>
         readJvm(target.pid, { intervalBytes, scratch, isLast }).catch((cause: unknown) => {

@@ -4,7 +4,7 @@
  */
 
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { presentOf } from '../../../analysis/documents/document.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { Profile } from '../../../analysis/stacks/profile.ts'
@@ -14,7 +14,7 @@ import { perfSeesKernel } from '../../machine/doctor/perf-access.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
-import { executableOf, readCommandLine, readText } from '../../machine/process-info.ts'
+import { executableOf, readVariable } from '../../machine/process-info.ts'
 import { isUnconfinedRoot } from '../../machine/rights/restrictions.ts'
 import { remedyIfLacking, rootAdvice } from '../../machine/rights/this-process.ts'
 import {
@@ -30,13 +30,14 @@ import { type Attachment, requireAvailable } from '../../machine/tools/tool.ts'
 import { onDisk, type View, viewOf } from '../../machine/views/view.ts'
 import { onlyOnce } from '../../machine/wait.ts'
 import type { Backend, Profiled, ProfilerOptions, RawData } from '../backend.ts'
-import { askJvm, attachSocket } from '../jvm/attach.ts'
+import { askJvm, attachSocket, leftoverSocket } from '../jvm/attach.ts'
 import { jvmLaunch } from '../jvm/jvm-launch.ts'
-import { type Runtime, runtimeOf } from '../process-runtime.ts'
+import { inTmpOf, type Runtime, runtimeOf } from '../process-runtime.ts'
 import { sourceLocator } from '../source-maps.ts'
-import { perfMapPath } from '../symbols/perf-map.ts'
+import { MAP_FOLDER_VARIABLE, mapInTmp, PerfMaps, perfMapName } from '../symbols/perf-map.ts'
 import { cutStacksWarning, kernelNamesWarning, strippedWarning } from './cut-stacks.ts'
 import { mapStackPages } from './map-stacks.ts'
+import { NAMES_OPTIONS, nodeOptionsForPerf } from './node-options.ts'
 import { type PerfFile, readPerfData } from './read-samples.ts'
 
 const CAPTURE = 'perf.data'
@@ -46,13 +47,6 @@ const CAPTURE = 'perf.data'
  * (perf cannot decompress the later files of `--switch-output`.)
  */
 const RECORDERS = 4
-/** These make V8 write the address of each function to a perf map, including interpreted functions. */
-const NAMES_OPTIONS = ['--perf-basic-prof', '--interpreted-frames-native-stack'] as const
-
-/** Whether this is a Node.js process that was started for perf. One behind a script gets no options. */
-export function hasNodeOptions(pid: number): boolean {
-  return readCommandLine(pid).includes(NAMES_OPTIONS[0])
-}
 
 export const perf: Backend = {
   name: 'perf',
@@ -62,12 +56,11 @@ export const perf: Backend = {
     return perfFrequencyHzMax(thisMachine())
   },
   members: membersOf,
-  launch: (folder, program) => ({
-    ...jvmLaunch(program, { PYTHONPERFSUPPORT: '1' }),
-    // Without the last two options, V8 writes a log for every thread into the current folder.
-    nodeOptions: [...NAMES_OPTIONS, '--no-logfile-per-isolate', `--logfile=${v8LogPath(folder)}`],
+  launch: async (folder, program) => ({
+    ...jvmLaunch(program, { PYTHONPERFSUPPORT: '1', [MAP_FOLDER_VARIABLE]: resolve(folder) }),
+    nodeOptions: await nodeOptionsForPerf(folder, program),
     withoutInlining: true,
-    leftovers: (pid) => [perfMapPath(pid), v8LogPath(folder), attachSocket(pid)],
+    leftovers: (pid) => [...mapInTmp(pid), leftoverSocket(pid)],
   }),
   availability: perfAvailability,
 
@@ -101,9 +94,12 @@ export const perf: Backend = {
       frequencyHz,
       files: parts.map(({ capturePath, view }) => ({ path: capturePath, view })),
       pids: membersOf(target).flat(),
+      maps: resources.use(new PerfMaps()),
       executable: executableOf(target.pid),
       hasUnwinder: hasFramePointers || stackCopies !== undefined,
     }
+    recording.maps.hold(recording.pids)
+    if (target.isOurs) await removeLeftovers(recording.pids.flatMap(mapInTmp))
     if (stackCopies !== undefined) recording.pids.forEach(mapStackPages)
     const share = stackCopies && {
       ...stackCopies,
@@ -128,7 +124,7 @@ export const perf: Backend = {
     await Promise.allSettled(attaching)
     const attachments = await Promise.all(attaching)
     const cleanup = resources.move()
-    const halt = onlyOnce(() => endRecording(attachments, target, recording, cleanup))
+    const halt = onlyOnce(() => endRecording(attachments, target, recording))
     return {
       get ended() {
         return attachments.find(({ ended }) => ended)?.ended
@@ -144,6 +140,7 @@ type Recording = {
   readonly runtime: Runtime
   readonly executable: string | undefined
   readonly pids: readonly number[]
+  readonly maps: PerfMaps
   readonly files: readonly PerfFile[]
   readonly frequencyHz: number
   readonly hasUnwinder: boolean
@@ -176,10 +173,6 @@ function partsOf(
   }))
 }
 
-function v8LogPath(folder: string): string {
-  return join(folder, 'v8.log')
-}
-
 type Ended = {
   readonly warnings: readonly Finding[]
   readonly hasJvms: boolean
@@ -187,12 +180,11 @@ type Ended = {
   readonly refusal: string | undefined
 }
 
-/** Does all that needs running members. `cleanup` gets the files that must last until the samples are read. */
+/** Does all that needs running members. */
 async function endRecording(
   attachments: readonly Attachment[],
   target: Target,
-  { pids }: Recording,
-  cleanup: AsyncDisposableStack,
+  { pids, maps }: Recording,
 ): Promise<Ended> {
   const problems = (await Promise.all(attachments.map((one) => one.stop()))).flat()
   const warnings: Finding[] = problems.map((message) => ({ code: 'perf', message, advice: null }))
@@ -201,14 +193,26 @@ async function endRecording(
   const jvms = pids.filter(
     (pid) => runtimeOf(pid) === 'jvm' && (target.isOurs || existsSync(attachSocket(pid))),
   )
-  const jvmsWithoutMap = jvms.filter((pid) => !existsSync(perfMapPath(pid)))
-  cleanup.defer(() => removeLeftovers(jvmsWithoutMap.map(perfMapPath)))
-  // An existing map is rewritten too: methods move when they are recompiled.
-  const mapRequests = await Promise.allSettled(
-    jvms.map((pid) => askJvm(pid, 'jcmd', ['Compiler.perfmap'])),
-  )
+  const mapRequests = await Promise.allSettled(jvms.map((pid) => takeJvmMap(pid, maps)))
+  maps.hold(pids)
   const rejected = mapRequests.find((one) => one.status === 'rejected')
   return { warnings, hasJvms: jvms.length > 0, refusal: rejected && messageOf(rejected.reason) }
+}
+
+/** An existing map is rewritten too: methods move when they are recompiled. */
+async function takeJvmMap(pid: number, maps: PerfMaps): Promise<void> {
+  const folder = readVariable(pid, MAP_FOLDER_VARIABLE)
+  if (folder) {
+    // A JDK before 23 takes no path, and writes only to /tmp.
+    const path = join(folder, perfMapName(pid))
+    await askJvm(pid, 'jcmd', [`Compiler.perfmap "${path}"`]).catch(() => {})
+    if (existsSync(path)) return
+  }
+  const inTmp = inTmpOf(pid, perfMapName(pid))
+  const isNew = !existsSync(inTmp)
+  await askJvm(pid, 'jcmd', ['Compiler.perfmap'])
+  maps.hold([pid])
+  if (isNew) await removeLeftovers([inTmp])
 }
 
 async function read(
@@ -218,7 +222,7 @@ async function read(
   { discard, periods }: ProfilerOptions,
 ): Promise<Profiled> {
   const { runtime, frequencyHz } = recording
-  const map = readText(perfMapPath(target.pid)) || undefined
+  const map = recording.maps.textOf(target.pid) || undefined
   // The process may see other files at the same paths, as in a container.
   const root =
     target.isAlive() && !recording.files.some(({ view }) => view) ? `/proc/${target.pid}/root` : ''
@@ -228,13 +232,14 @@ async function read(
     frequencyHz,
     locate: sourceLocator(),
     findBinary,
+    findMap: recording.maps.find,
     pids: recording.pids,
     discard,
     periods: periods?.(),
   }
   const files = recording.files.filter(({ path }) => existsSync(path))
   const profiles = files.length > 0 ? await readPerfData(files, options) : []
-  const raw: RawData[] = map === undefined ? [] : [{ name: `perf-${target.pid}.map`, content: map }]
+  const raw: RawData[] = map === undefined ? [] : [{ name: perfMapName(target.pid), content: map }]
   const ownWarnings = presentOf([
     runtime === 'jvm' && !hasJvms && map === undefined
       ? noJvmMapWarning(target.pid)

@@ -11,7 +11,7 @@ import { refuseFullDisk } from '../../machine/files/writable.ts'
 import { startPerfScript } from '../../machine/tools/perf.ts'
 import type { View } from '../../machine/views/view.ts'
 import { type FindBinary, symbolizedProfiles } from '../symbols/binaries.ts'
-import { readPerfMaps } from '../symbols/perf-map.ts'
+import type { FindMap } from '../symbols/perf-map.ts'
 import { linkFiles, runningFiles } from './replaced-files.ts'
 
 /** A recording, and the view in which its processes ran. */
@@ -39,6 +39,7 @@ export async function readPerfData(
   files: readonly PerfFile[],
   options: PerfScriptOptions & {
     readonly findBinary: FindBinary
+    readonly findMap?: FindMap
     /** The recorded processes, which may run files that have since been replaced. */
     readonly pids?: readonly number[]
     readonly discard?: AbortSignal | undefined
@@ -47,7 +48,6 @@ export async function readPerfData(
 ): Promise<Profile[]> {
   const parser = new PerfScriptParser(options)
   if (options.periods?.length === 0) return []
-  const maps = readPerfMaps(options.pids ?? [])
   const running = runningFiles(options.pids ?? [])
   await using folder = running.size > 0 ? await temporaryFolder() : undefined
   if (folder !== undefined) await linkFiles(running, folder.path)
@@ -55,7 +55,7 @@ export async function readPerfData(
   return await symbolizedProfiles(
     parser,
     (object) => running.get(object) ?? options.findBinary(object),
-    maps,
+    options.findMap,
   )
 }
 

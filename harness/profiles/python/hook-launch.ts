@@ -11,7 +11,7 @@ import { makeFolder, writeWhole } from '../../machine/files/write.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { sampleCommand } from '../../subjects/sample-command.ts'
 
-const FILES = ['sitecustomize.py', 'swimbench_sampler.py']
+const [HOOK, SAMPLER] = ['sitecustomize.py', 'swimbench_sampler.py']
 /** `${PYTHONPATH:-src}`, `[ -z "$PYTHONPATH" ]` and make's `PYTHONPATH ?= src` would take our folder for the user's choice. */
 const ASKS_IF_SET = /\$\{PYTHONPATH:?[-=+][^}]|-[nz] +"?\$\{?PYTHONPATH|PYTHONPATH *\?=/
 const SETS = /PYTHONPATH *[:?]?=/
@@ -25,13 +25,14 @@ const SCRIPT_BYTES_MAX = 65_536
 export async function pythonLaunch(
   folder: string,
   program: MemberProgram,
+  { hasSampler = true } = {},
 ): Promise<Pick<ToolLaunch, 'pythonPath' | 'pathEntry'>> {
   const texts = await commandAndScripts(program)
   const inside = join(
     dirname(findPackageJSON(import.meta.url) ?? '.'),
     'harness/profiles/python/inside',
   )
-  await copyFiles(inside, folder, FILES)
+  await copyFiles(inside, folder, hasSampler ? [HOOK, SAMPLER] : [HOOK])
   const isAsked = !process.env['PYTHONPATH'] && texts.some((text) => ASKS_IF_SET.test(text))
   const variable = isAsked ? {} : { pythonPath: folder }
   if (!texts.some((text) => SETS.test(text))) return variable

@@ -6,7 +6,6 @@ import { type Attached, attachInstrument, type Watch } from '../../cluster/attac
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { ElfFile } from '../../machine/elf-file.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
-import { readText } from '../../machine/process-info.ts'
 import { allowance } from '../../machine/rights/this-process.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
 import type { Profiled, ProfilerOptions, Sampler } from '../backend.ts'
@@ -75,7 +74,7 @@ export async function attachProfiler(
   const runtime = runtimeOf(target.pid)
   const isHooked = runtime === 'python' && target.memberPids().flat().some(hasHook)
   const profilers = isHooked ? IN_PROCESS : PROFILERS[runtime]
-  const hasMap = runtime !== 'jvm' && !isHooked && readText(perfMapPath(target.pid)) !== ''
+  const hasMap = runtime !== 'jvm' && !isHooked && perfMapPath(target.pid) !== undefined
   const first = chosen ?? (hasMap ? perf : profilers[0]?.backend)
   const isFirst = ({ backend }: Profiler): number => Number(backend === first)
   // Without the program's functions, a profiler can explain only waits.

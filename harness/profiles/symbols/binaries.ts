@@ -12,7 +12,7 @@ import { isNodeBinary } from '../process-runtime.ts'
 import { demangled, inlinedFunctions } from './binutils.ts'
 import { GoTable, isGoBinary } from './go-table.ts'
 import { originRule } from './own-code.ts'
-import type { NameAt } from './perf-map.ts'
+import type { FindMap } from './perf-map.ts'
 
 /** The path at which an object can be read as it was recorded, if any. */
 export type FindBinary = (object: string) => string | undefined
@@ -33,7 +33,7 @@ const NOT_NODE_JS = '-member'
 export async function symbolizedProfiles(
   parser: PerfScriptParser,
   find: FindBinary,
-  maps: ReadonlyMap<string, NameAt> = new Map(),
+  findMap?: FindMap,
 ): Promise<Profile[]> {
   using openFiles = new DisposableStack()
   const binaries = new Map<string, Binary>()
@@ -50,10 +50,11 @@ export async function symbolizedProfiles(
       .filter(({ object }) => layerOf({ name: 'main', file: objectName(object) }) === 'own')
       .map(({ object, elf }) => [objectName(object), originRule(elf)]),
   )
-  const withLatestName = (frame: PerfFrame): PerfFrame => ({
-    ...frame,
-    symbol: maps.get(frame.object)?.(frame.address) ?? frame.symbol,
-  })
+  // perf's own name may come from another process's file in /tmp.
+  const withLatestName = (frame: PerfFrame): PerfFrame => {
+    const nameAt = findMap?.(frame.object)
+    return nameAt ? { ...frame, symbol: nameAt(frame.address) ?? '' } : frame
+  }
   const profiles = await Promise.all(
     parser.end((stack) => withMissingFrames(stack.map(withLatestName), binaries)).map(demangled),
   )

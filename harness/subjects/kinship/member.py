@@ -23,8 +23,12 @@ from kinship import (
 if os.environ.get("PYTHONPERFSUPPORT") == "1":
     try:
         sys.activate_stack_trampoline("perf")
-    except ValueError:
-        pass  # This build of Python has no perf support.
+        # The first call opens the map. swimbench reads it through that descriptor, so it needs no name in /tmp.
+        perf_map = os.path.join("/tmp", f"perf-{os.getpid()}.map")
+        if os.lstat(perf_map).st_uid == os.geteuid():
+            os.unlink(perf_map)
+    except (ValueError, OSError):
+        pass  # This build of Python has no perf support, or could not write a map.
 
 # In 0.4.0, a native thread still uses the interpreter for a moment after close() returns. On a busy machine, a program that
 # exits at once often crashes while Python finalizes.

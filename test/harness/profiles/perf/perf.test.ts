@@ -34,9 +34,10 @@ describe('the perf backend', { skip: await backendMissing(perf) }, () => {
         watched.raw.map(({ name }) => name),
         [`perf-${target.pid}.map`],
       )
-      const leftovers = perf.launch(folder).leftovers?.(target.pid) ?? []
-      assert.deepEqual(leftovers.slice(0, 2), [`/tmp/perf-${target.pid}.map`, `${folder}/v8.log`])
-      assert.deepEqual(leftovers.map(existsSync), [true, true, false])
+      assert.deepEqual(
+        [folder, '/tmp'].map((one) => existsSync(`${one}/perf-${target.pid}.map`)),
+        [true, false],
+      )
       assert.equal((await target.agent?.report())?.members.dead, 0, 'it answers')
 
       const offCpu = watched.profiles.find(({ kind }) => kind === 'off-cpu')
