@@ -185,7 +185,8 @@ export async function startCluster(
     () => packetObserver?.assumptions ?? [],
   )
   const { place, loopback, network, packetObserver } = await openNetwork(spec, probes, resources)
-  const launch = spec.launch && loopback ? withHiddenInspector(spec.launch) : (spec.launch ?? {})
+  const isReachable = loopback !== undefined && loopback !== 'private'
+  const launch = spec.launch && isReachable ? withHiddenInspector(spec.launch) : (spec.launch ?? {})
   const networkLost = new AbortController()
   network?.failed.catch((error) => networkLost.abort(error))
   const environment = {

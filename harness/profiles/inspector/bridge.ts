@@ -43,7 +43,8 @@ require('node:readline').createInterface({ input: socket }).on('line', (line) =>
 
 /** Runs in the main thread. Node stops its workers before it waits for a debugger, so this waits in an exit handler. */
 function startWorker(port: number, token: string): string {
-  return `try {
+  return `{
+    ${CLOSE_COMMAND.params.expression};
     const { Worker } = process.getBuiltinModule?.('node:worker_threads') ?? require('node:worker_threads')
     const isDone = new Int32Array(new SharedArrayBuffer(4))
     const workerData = { port: ${port}, token: '${token}', isDone }
@@ -55,8 +56,6 @@ function startWorker(port: number, token: string): string {
     }
     process.on('exit', waitForUs)
     worker.on('error', () => {}).on('exit', () => process.off('exit', waitForUs)).unref()
-  } finally {
-    ${CLOSE_COMMAND.params.expression}
   }`
 }
 

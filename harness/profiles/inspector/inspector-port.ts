@@ -133,6 +133,8 @@ async function openBySignal(
   // It starts before the signal, so that there is no moment at which a kill would leave the inspector open.
   const closer = isOurs ? undefined : await startCloser(pid, knownAddresses)
   const dismissCloser = async () => await closer?.stop()
+  // Node loads its HTTP client at the first request, which would otherwise happen while the port is open.
+  await fetch('data:,')
   const earlierIds = new Set(hidesId ? hiddenAccesses(pid).map(({ id }) => id) : [])
   try {
     process.kill(pid, 'SIGUSR1')
