@@ -1,6 +1,7 @@
 /** The language runtime of a process, which decides how it is profiled. */
 
 import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { ElfFile } from '../machine/elf-file.ts'
 import { executableOf, readText } from '../machine/process-info.ts'
 import { isGoBinary } from './symbols/go-table.ts'
@@ -30,6 +31,6 @@ export function runtimeOf(pid: number): Runtime {
 
 /** The path of a file in the /tmp of a running process, which may be a private one. */
 export function inTmpOf(pid: number, name: string): string {
-  const folder = `/proc/${pid}/root/tmp`
-  return `${existsSync(folder) ? folder : '/tmp'}/${name}`
+  const folder = join(`/proc/${pid}/root`, 'tmp')
+  return join(existsSync(folder) ? folder : '/tmp', name)
 }

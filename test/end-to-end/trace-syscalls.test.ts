@@ -3,12 +3,13 @@
  * no process is left stopped, traced or running by mistake.
  */
 import assert from 'node:assert/strict'
-import { globSync, mkdtempSync, readFileSync, statSync } from 'node:fs'
+import { mkdtempSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
 import { configFrom } from '../../agent/protocol/presets.ts'
 import { type CaptureRecord, parseCaptureRecord } from '../../analysis/records/capture-record.ts'
 import { ProcessCluster } from '../../harness/cluster/processes/process-cluster.ts'
+import { readCommandLine, readText } from '../../harness/machine/process-info.ts'
 import { NETWORK_CALLS } from '../../harness/machine/tools/call-filter.ts'
 import type { ToolName } from '../../harness/machine/tools/tool.ts'
 import { ownAgent } from '../../harness/subjects/own-agent.ts'
@@ -54,11 +55,11 @@ function options(base: string, some: Partial<TraceOptions>): TraceOptions {
   }
 }
 
-/** Whether strace has recorded some datagrams of the only capture in `tracesDir`. */
-function hasTraced(tracesDir: string): boolean {
-  return globSync(join(tracesDir, '*/strace.txt')).some(
-    (path) => readFileSync(path, 'latin1').split('sendmsg(').length > DATAGRAMS_MIN,
-  )
+/** Whether the strace that is attached to a process has recorded some datagrams. */
+function hasTraced(pid: number): boolean {
+  const tracer = Number(/^TracerPid:\s+(\d+)/m.exec(readText(`/proc/${pid}/status`))?.[1])
+  const words = readCommandLine(tracer)
+  return readText(words[words.indexOf('-o') + 1] ?? '').split('sendmsg(').length > DATAGRAMS_MIN
 }
 
 /** Traces a process until the capture has some datagrams, and then calls `end`, or interrupts it. */
@@ -69,7 +70,7 @@ function traceDatagrams(base: string, some: Partial<TraceOptions>, end?: () => v
   return recordTrace(options(base, { ...wanted, tracesDir }), {
     ...silent,
     progress({ phase }) {
-      if (phase !== 'tracing' || !hasTraced(tracesDir)) return
+      if (phase !== 'tracing' || !hasTraced(some.request.pid)) return
       if (end === undefined) interruption.abort()
       else end()
     },
@@ -266,7 +267,7 @@ describe('a capture', { skip: straceMissing || false, concurrency: 2 }, () => {
         onOutput: ({ stderr: soFar }, kill) => {
           if (!/^tracing/m.test(soFar)) return
           timer ??= setInterval(() => {
-            if (!hasTraced(join(base.path, 'traces'))) return
+            if (!hasTraced(chatting.pid)) return
             clearInterval(timer)
             kill('SIGINT')
           }, 100)

@@ -63,7 +63,7 @@ export const COSTLY_FILES: readonly string[] = [
   'test/harness/machine/own-build/current-build.test.ts',
   'test/harness/machine/process-sampler.test.ts',
   'test/harness/syscalls/tracers/bpftrace.test.ts',
-  'test/harness/syscalls/tracers/contents.test.ts',
+  'test/harness/syscalls/tracers/masked-capture.test.ts',
   'test/harness/bisect/bisect.graphs.test.ts',
   'test/harness/bisect/bisect.search.test.ts',
   'test/harness/bisect/bisect.steps.test.ts',

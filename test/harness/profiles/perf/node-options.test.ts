@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { writeFile } from 'node:fs/promises'
+import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { nodeOptionsForPerf } from '../../../../harness/profiles/perf/node-options.ts'
@@ -11,7 +11,8 @@ for (const [listed, expected] of [
 ]) {
   test(`a Node that lists ${listed} writes no map to /tmp`, async () => {
     await using folder = await temporaryFolder()
-    const file = join(folder.path, 'node')
+    await mkdir(join(folder.path, 'shims'))
+    const file = join(folder.path, 'shims/node')
     await writeFile(file, `#!/bin/sh\necho ${listed}\n`, { mode: 0o755 })
     const options = await nodeOptionsForPerf('/maps', { start: () => ({ file, args: ['a.js'] }) })
     assert.deepEqual(
