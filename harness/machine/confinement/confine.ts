@@ -118,6 +118,6 @@ async function findLandlock(): Promise<{ perl?: string; lack?: string }> {
   if (!existsSync(perl)) return { lack: 'Perl, which turns Landlock on, is not installed' }
   const [, ...args] = landlockWords(perl, [])
   const options = { environment: LANDLOCK_VARIABLES }
-  const { exit, stderr } = await runCommand(perl, [...args, '/bin/sh', '-c', ':'], options)
+  const { exit, stderr } = await runCommand(perl, [...args, 'true'], options)
   return exit.code === 0 ? { perl } : { lack: stderr.trim() }
 }

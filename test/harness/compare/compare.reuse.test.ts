@@ -12,7 +12,7 @@ import { mockContext, withRtt } from '../../support/mock-executor.ts'
 import { noVirtualNetwork, useMocks } from '../../support/mocks.ts'
 import { storeSide } from '../../support/sample-comparison.ts'
 import { makeRepository } from '../../support/stored-history.ts'
-import { temporaryFolder } from '../../support/temporary-folder.ts'
+import { openedFolder, temporaryFolder } from '../../support/temporary-folder.ts'
 
 useMocks(noVirtualNetwork)
 
@@ -101,7 +101,7 @@ test('a measurement is repeated after a variable has changed, except with --no-m
 })
 
 test('a measurement is repeated if the builds give other code, or if it had fewer rights', async () => {
-  await using shared = await temporaryFolder()
+  await using shared = await openedFolder()
   const [library, calls] = [join(folder.path, 'library.js'), join(shared.path, 'calls')]
   const options = flags({ blocks: 1, build: `printf b | tee -a ${calls}; cp ${library} plugin.js` })
   const runs = async () => (await compared('builds', SIDES, options)).runs

@@ -130,6 +130,11 @@ export class VirtualMachine implements Disposable {
     const namespace = program.option('--net')
     for (;;) {
       const [file, ...args] = program.words
+      if (basename(file ?? '') === 'perl') {
+        // The writable paths of Landlock stand between two `--`.
+        program.words = args.slice(args.indexOf('--', args.indexOf('--') + 1) + 1)
+        continue
+      }
       if (file === 'valgrind' && args[0] !== '--version')
         this.valgrinds.set(program.pid, new Valgrind(program))
       else if (file !== 'nsenter' && file !== 'env' && file !== '/bin/sh') break
@@ -151,7 +156,7 @@ export class VirtualMachine implements Disposable {
     if (name === 'unshare') return () => this.#unshare(program, runs('/switch/main.ts'))
     if (name === 'vgdb') return () => this.#vgdb(program)
     // The shell resets access times with `find`.
-    if (name === 'find' || name === 'du' || (name === 'sh' && runs('-atime')))
+    if (['find', 'du', 'true'].includes(name) || (name === 'sh' && runs('-atime')))
       return () => program.exit(0)
     if (name === 'flock') return () => echo(program)
     if (name in VERSIONS && /version|CLK_TCK/.test(action))
