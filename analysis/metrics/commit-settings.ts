@@ -57,8 +57,8 @@ export function findingsOfCommits(
 function findingsOfUnused(unused: Executed['unused']): Finding[] {
   if (unused === undefined) return []
   const { files, older, isWholeChange } = unused
-  const message = `the program does not use the changed ${shortList(files)}`
-  const advice = `If your older ${older} is made from that, add --build with the command that makes it.`
+  const message = `the changed ${shortList(files)} ${files.length === 1 ? 'is' : 'are'} neither compiled into the program nor loaded by it, and both sides have your older ${older}`
+  const advice = `If ${older} is made from ${shortList(files)}, add --build with the command that makes it.`
   return [{ code: isWholeChange ? 'change-not-built' : 'change-partly-used', message, advice }]
 }
 

@@ -87,7 +87,7 @@ for (const [step, outcome] of Object.entries({
       SITUATIONS['a user on Ubuntu'],
       () => `test $1 != ${step} || echo >~/written`,
     )
-    assert.match(output, new RegExp(`${outcome}, because it may not change /\\S+/home/written,`))
+    assert.match(output, new RegExp(`${outcome}, because it may not change /\\S+/written,`))
     assert.match(output, /SWIMBENCH_WRITABLE=\/\S+\/home\n.*unchanged/s)
   })
 }

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { describe, type TestContext, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { findingsOfCommits } from '../../analysis/metrics/commit-settings.ts'
+import { isVersionStamp } from '../../harness/measurements/sides/authors-code.ts'
 import { commit, type Files, sh, workshop, write } from '../support/project-workshop.ts'
 
 const READY = '{"event":"ready","contract":1}'
@@ -31,7 +32,10 @@ async function project(t: TestContext, files: Files, build?: string, start?: str
 describe('generated code that a member loads', () => {
   const member = nodeMember("const later = () => require('./wire.js')")
   const files = { 'member.js': member, 'spec/wire.json': '1', '.gitignore': 'wire.js\nother' }
-  const [schema, code] = [{ 'spec/wire.json': '2' }, { 'wire.js': 'exports.size = 2' }]
+  const [schema, code] = [
+    { 'spec/wire.json': '2' },
+    { 'wire.js': "exports.origin = 'Generated from wire.json'; exports.size = 2" },
+  ]
   const edit = { 'member.js': `${member}\nlet edited` }
 
   test('needs --build only if it is newer than a changed file that is not used', async (t) => {
@@ -40,6 +44,15 @@ describe('generated code that a member loads', () => {
     await assert.rejects(codesAfter(schema, code), { message: /spec\/wire\.json .* your wire\.js/ })
     assert.deepEqual(await codesAfter(schema), ['change-partly-used'])
     assert.deepEqual(await codesAfter({ 'member.js': member }), ['change-not-built'])
+  })
+
+  test('stays newer than an edit that git has stashed and restored', async (t) => {
+    const { root, codesAfter } = await project(t, files)
+    write(root, { ...schema, ...code })
+    // The reflog has whole seconds.
+    await sleep(1000 + TICK_MS)
+    sh(root, 'git -c user.name=a -c user.email=a@b.c stash -q && git stash pop -q')
+    await assert.rejects(codesAfter(edit), { message: /spec\/wire\.json .* your wire\.js/ })
   })
 
   test('is neither a version stamp, nor a file that only shares a name', async (t) => {
@@ -78,7 +91,7 @@ describe('an installed package', () => {
 
   test('is made from no changed file, unless that asks for another version of it', async (t) => {
     const { codesAfter } = await project(t, { ...files, Dockerfile: 'FROM a', pins: 'codec 1.0' })
-    assert.deepEqual(await codesAfter({ Dockerfile: 'FROM b' }, installed), [])
+    assert.deepEqual(await codesAfter({ Dockerfile: 'FROM b', 'ci.codec': '' }, installed), [])
     await assert.rejects(codesAfter({ pins: 'codec 2.0' }), {
       message: /pins asks for another version of codec/,
     })
@@ -91,4 +104,25 @@ describe('an installed package', () => {
     })
     assert.equal(sh(root, 'cat node_modules/codec/index.js'), 'let a')
   })
+})
+
+test('a version stamp gives values only to versions', async (t) => {
+  const { path } = await workshop(t)
+  const isStamp = (text: string): boolean => {
+    write(path, { stamp: text })
+    return isVersionStamp(`${path}/stamp`)
+  }
+  const python = `__all__ = [\n "__version__",\n "commit_id",\n]\nversion: str\nversion = '0.1.dev1'\nversion_tuple = (0, 1, 'dev1')`
+  for (const text of [
+    python,
+    '#define GIT_SHA "1a2b3c4-dirty"',
+    'package main\nconst buildDate = "2027-01-08"',
+  ])
+    assert.equal(isStamp(text), true, text)
+  for (const text of [
+    'UPDATE_DELAY_US = 5000\nHASH_ROUNDS = 1',
+    'VERSION = 2',
+    `${python}\nAUDIT = True`,
+  ])
+    assert.equal(isStamp(text), false, text)
 })

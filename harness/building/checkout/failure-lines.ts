@@ -4,7 +4,8 @@ import { stripVTControlCharacters } from 'node:util'
 const LINES_MAX = 12
 /** npm follows its reason with the whole usage of the command, and Maven with advice on its own flags. */
 const EPILOGUE = /^npm (?:error|ERR!) (?:Clean install a|Usage:|A complete log)| -> \[Help 1\]/m
-const NOISE = /^npm (?:warn|WARN|notice)\b|^npm (?:error|ERR!)(?: code \w+)?\s*$|^\s*$/
+const NOISE =
+  /^Picked up JAVA_|^npm (?:warn|WARN|notice)\b|^npm (?:error|ERR!)(?: code \w+)?\s*$|^\s*$/
 const ERROR =
   /^(?:error(?:\[\w+\])?:|npm (?:error|ERR!)|\[ERROR\]|\w*Error\b|\S+\.go:\d+:)|: (?:fatal )?error\b/
 
@@ -20,7 +21,7 @@ export function failureLines(output: string): string {
 
 /** Interpreters print these while they are asked to name their modules. */
 const MODULE_TRACE =
-  /^(?:(?:MODULE|ESM) \d+:|# |import |Python \d|Processing (?:\.pth|\w+ site-)|Adding directory: |Type "help"|\s|[\]}]|$)/
+  /^(?:(?:MODULE|ESM) \d+:|Picked up JAVA_|# |import |Python \d|Processing (?:\.pth|\w+ site-)|Adding directory: |Type "help"|\s|[\]}]|$)/
 const EXCEPTION = /^(?:[\w.]*(?:Error|Exception)\b|panic:|fatal error:)/
 const LINE_CHARS_MAX = 300
 

@@ -1,6 +1,6 @@
 /** Confines the programs that start in a checkout. Every write is denied, but for the few places that this file names. */
 import { existsSync, lstatSync } from 'node:fs'
-import { delimiter, dirname, join, relative } from 'node:path'
+import { delimiter, dirname, isAbsolute, join, relative } from 'node:path'
 import { findProgram, runCommand } from '../command.ts'
 import { UserError } from '../errors.ts'
 import { isWithin, realPath } from '../files/read.ts'
@@ -48,10 +48,18 @@ export async function confine(checkout: Checkout): Promise<Confined> {
   await Promise.all(caches.map(makeFolder))
   const ours = await sharedTemporaryFolder()
   const side = { files, own: dirname(tree), temporary: undo.use(await temporaryFolder()).path }
-  const isScratch = (folder: string): boolean =>
-    ![repository, userHome()].some((one) => isWithin(realPath(folder), realPath(one)))
-  // A build may put its program into the TMPDIR that the user has chosen, where their command looks for it.
-  const chosen = [temporaryDirectory()].filter((one) => realPath(one) !== '/tmp' && isScratch(one))
+  // An environment that the author has activated, or Cargo's folder, is theirs wherever it is.
+  const tools = (process.env['PATH'] ?? '')
+    .split(delimiter)
+    .filter((entry) => entry.endsWith('/bin'))
+  const authors = [repository, userHome(), ...tools, process.env['CARGO_TARGET_DIR'] ?? '']
+    .filter(isAbsolute)
+    .map(realPath)
+  const isScratch = (folder: string): boolean => !authors.some((one) => isWithin(folder, one))
+  // A job that has its own folder in /tmp may hand files to its build there.
+  const chosen = [realPath(temporaryDirectory())].filter(
+    (one) => one.startsWith('/tmp/') && isScratch(one),
+  )
   const shared = [ours, ...caches, ...chosen, ...allowedByUser(), ...(await sharedCaches(files))]
     .filter(existsSync)
     .map(realPath)
@@ -102,7 +110,7 @@ function obstacleOf(error: unknown): string {
   throw error
 }
 
-/** Every program leaves files in /tmp. Semaphores need /dev/shm, but a user's file there was put there on purpose. */
+/** Every program leaves files in /tmp. Semaphores need /dev/shm, but a user may keep files there. */
 function holdsNothingToKeep(folder: string): boolean {
   const isUsers = (name: string): boolean =>
     unlessGone(false, () => lstatSync(join(folder, name)).uid === process.getuid?.())

@@ -22,7 +22,10 @@ const PROGRAM_PREFIX = /^\S+: (?=.*\/)/
 /** Cargo gives the path this many lines before the cause. */
 const LINES_BEFORE = 3
 /** How sudo, snaps and containers say that they did not get their privileges. */
-const PRIVILEGED = /no.new.priv|\bset?uid\b|\bsuid\b|snap-confine|newuidmap/i
+const PRIVILEGED =
+  /"no new privileges"|effective uid is not 0|must be owned by uid 0|snap-confine|run as root or suid|newuidmap/
+/** These name no path. */
+const SHARED_MEMORY = /\b(?:SemLock|sem_open|shm_open)\b/
 
 /** Ends the name of the socket or the message with which a client is kept from its server. */
 export const NO_SERVER = 'a-server-cannot-be-confined'
@@ -33,6 +36,7 @@ export function denialIn(output: string, cwd: string): Denial | undefined {
   if (confinement === undefined) return undefined
   const path = deniedPath(output, confinement, cwd)
   if (path !== undefined) return denialOf(path)
+  if (DENIED.test(output) && SHARED_MEMORY.test(output)) return denialOf('/dev/shm/sem.NAME')
   if (!output.includes(NO_SERVER) && !PRIVILEGED.test(output)) return undefined
   const needed = output.includes(NO_SERVER) ? 'a server' : 'a setuid program'
   return { reason: `it needs ${needed}, which cannot be confined`, remedy: UNCONFINED_ADVICE }
@@ -41,10 +45,10 @@ export function denialIn(output: string, cwd: string): Denial | undefined {
 export function denialOf(path: string): Denial {
   // A file is replaced through its folder.
   const folder = withAncestors(dirname(path)).find(existsSync) ?? '/'
-  return {
-    reason: `it may not change ${path}, which is outside its checkout`,
-    remedy: `Let it write to a relative path or to TMPDIR instead. To let every commit change that folder, set ${WRITABLE_VARIABLE}=${shellWord(folder)}`,
-  }
+  const remedy = /\/(?:site|dist)-packages\//.test(path)
+    ? 'Let the build make an environment in the checkout, with python3 -m venv .venv && .venv/bin/pip install …, and start .venv/bin/python.'
+    : `Let it write to a relative path or to TMPDIR instead. To let every commit change that folder, set ${WRITABLE_VARIABLE}=${shellWord(folder)}`
+  return { reason: `it may not change ${path}, which is outside its checkout`, remedy }
 }
 
 /** A member that goes on after a denied write may skip the very work that is to be judged. Undefined unless `cwd` is confined. */

@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { userInfo } from 'node:os'
-import { basename, dirname, extname, isAbsolute, join } from 'node:path'
+import { basename, dirname, isAbsolute, join } from 'node:path'
 import { runCommand } from '../command.ts'
 import { linkFolder } from '../files/cached-folder.ts'
 import { userCache, userHome } from '../files/user-cache.ts'
@@ -19,19 +19,27 @@ type Side = {
 
 const GRADLE_FILE = /\.gradle(?:\.kts)?$/
 const GRADLE_CACHES = '.tmp android caches daemon jdks native notifications workers wrapper'
-/** Below XDG_CACHE_HOME. */
-const USER_CACHES = ['go-build', 'pip', 'uv', 'yarn', 'pnpm', 'node', 'deno']
+const [JAVA_FILE, POM] = [/\.(?:java|kt|scala)$/, /(?:^|\/)pom\.xml$/]
+/** The caches of a plain checkout, by the files that show the need for them. `~/.cache` stands for XDG_CACHE_HOME. */
+const CACHES: readonly (readonly [RegExp, readonly string[]])[] = [
+  [/\.go$/, ['.cache/go-build']],
+  [/\.py$/, ['.cache/pip', '.cache/uv']],
+  [/\.[cm]?[jt]s$/, ['.cache/node', '.cache/deno']],
+  [/yarn\.lock$/, ['.cache/yarn', '.yarn/berry']],
+  [/pnpm-lock\.yaml$/, ['.cache/pnpm', '.local/share/pnpm/store']],
+  [/\.c(?:c|pp|xx)?$/, ['.ccache']],
+]
+const RUSTUP_CACHES = 'toolchains downloads tmp update-hashes'
 
 /**
  * These find a file by its content or by a released version, so one side cannot hand the other a wrong one. Cargo's locks come with its
  * registry. In a view, the overlay of the home folder takes the place of all other caches.
  */
 export async function sharedCaches(files: readonly string[]): Promise<string[]> {
-  const types = new Set(files.map((path) => extname(path)))
   const cargoHome = process.env['CARGO_HOME'] || join(userHome(), '.cargo')
   const inCargo = (...names: string[]): string[] =>
-    types.has('.rs') ? names.map((name) => join(cargoHome, name)) : []
-  const folders = [...(types.has('.go') ? await goCaches() : []), ...inCargo('registry', 'git')]
+    has(files, /\.rs$/) ? names.map((name) => join(cargoHome, name)) : []
+  const folders = [...(has(files, /\.go$/) ? await goCaches() : []), ...inCargo('registry', 'git')]
   const locks = inCargo('.package-cache', '.package-cache-mutate')
   // The tool would make them too. If we may not, it says so itself.
   await Promise.allSettled(folders.map(makeFolder))
@@ -58,44 +66,69 @@ function npmCache(): string {
 /** What a plain checkout needs beyond `sharedCaches`. Any other tool starts with an empty XDG_CACHE_HOME of the side's own. */
 export async function plainCaches({ files, own }: Side): Promise<string[]> {
   const { GRADLE_USER_HOME, RUSTUP_HOME } = process.env
-  const inHome = (...paths: string[]): string[] => paths.map((path) => join(userHome(), path))
-  const has = (name: RegExp): boolean => files.some((path) => name.test(path))
-  const ofGradle = GRADLE_CACHES.split(' ').map((name) =>
-    join(GRADLE_USER_HOME || join(homeOfJava(), '.gradle'), name),
-  )
+  const below = (folder: string, names: string): string[] =>
+    names.split(' ').map((name) => join(folder, name))
   const needed = [
-    ...(has(GRADLE_FILE) ? ofGradle : []),
-    ...(has(/(?:^|\/)mvnw$/) ? [...inHome('.m2/wrapper'), join(homeOfJava(), '.m2/wrapper')] : []),
-    ...(has(/(?:^|\/)package\.json$/) ? [npmCache()] : []),
+    ...(has(files, GRADLE_FILE)
+      ? below(GRADLE_USER_HOME || join(homeOfJava(), '.gradle'), GRADLE_CACHES)
+      : []),
+    ...(has(files, /mvnw$/)
+      ? [userHome(), homeOfJava()].map((home) => join(home, '.m2/wrapper'))
+      : []),
+    ...(has(files, /package\.json$/) ? [npmCache()] : []),
   ]
-  await Promise.allSettled(needed.map(makeFolder))
-  const linked = USER_CACHES.map((name) => join(dirname(userCache()), name)).filter(existsSync)
-  await makeFolder(join(own, 'cache'))
-  for (const path of linked) await linkFolder(path, join(own, 'cache', basename(path)))
-  const ofRustup = ['toolchains', 'downloads', 'tmp', 'update-hashes'].map((name) =>
-    join(RUSTUP_HOME || join(userHome(), '.rustup'), name),
-  )
-  const stores = inHome('.ccache', '.yarn/berry', '.local/share/pnpm/store')
-  return [...needed, npmCache(), ...linked, ...ofRustup, ...stores]
+  await Promise.allSettled([join(own, 'cache'), ...needed].map(makeFolder))
+  const present = CACHES.flatMap(([sign, paths]) => (has(files, sign) ? paths : []))
+    .map((path) =>
+      dirname(path) === '.cache'
+        ? join(dirname(userCache()), basename(path))
+        : join(userHome(), path),
+    )
+    .filter(existsSync)
+  for (const path of present.filter((one) => dirname(one) === dirname(userCache())))
+    await linkFolder(path, join(own, 'cache', basename(path)))
+  const ofRustup = has(files, /\.rs$/)
+    ? below(RUSTUP_HOME || join(userHome(), '.rustup'), RUSTUP_CACHES)
+    : []
+  return [...needed, npmCache(), ...present, ...ofRustup]
+}
+
+function has(files: readonly string[], name: RegExp): boolean {
+  return files.some((path) => name.test(path))
 }
 
 /** Returns the function that gives the variables for an environment. */
 export function toolVariables(side: Side, hasView: boolean): (environment: Variables) => Variables {
   const { files, own, temporary } = side
-  const has = (name: RegExp): boolean => files.some((path) => name.test(path))
+  const properties = [
+    // The JVM ignores TMPDIR.
+    `java.io.tmpdir=${temporary}`,
+    // `mvn install` would replace the author's artifacts, so their repository is only read. A `.mavenrc` may replace MAVEN_OPTS.
+    ...(has(files, POM)
+      ? [
+          `maven.repo.local=${temporary}/maven`,
+          `maven.repo.local.tail=${homeOfJava()}/.m2/repository`,
+        ]
+      : []),
+  ]
   const options = {
     // A daemon of the author's would build for the side, and one of the side's for the author.
-    ...(has(GRADLE_FILE) && {
+    ...(has(files, GRADLE_FILE) && {
       GRADLE_OPTS: `-Dorg.gradle.daemon=false "-Dorg.gradle.daemon.registry.base=${temporary}"`,
     }),
-    // `mvn install` would replace the author's artifacts, so their repository is only read. Maven splits this variable at spaces.
     ...(!hasView &&
-      has(/(?:^|\/)pom\.xml$/) && {
-        MAVEN_OPTS: `-Dmaven.repo.local=${temporary}/maven -Dmaven.repo.local.tail=${homeOfJava()}/.m2/repository`,
+      has(files, JAVA_FILE) && {
+        JAVA_TOOL_OPTIONS: properties.map((one) => `"-D${one}"`).join(' '),
       }),
-    // The JVM ignores TMPDIR.
-    ...(!hasView &&
-      has(/\.(?:java|kt|scala)$/) && { JAVA_TOOL_OPTIONS: `"-Djava.io.tmpdir=${temporary}"` }),
+  }
+  // Hard links from a store would let a patch reach the author's packages.
+  const ofPlain = {
+    XDG_CACHE_HOME: join(own, 'cache'),
+    UV_LINK_MODE: 'copy',
+    ...(has(files, /pnpm-lock\.yaml$/) && {
+      npm_config_package_import_method: 'copy',
+      pnpm_config_package_import_method: 'copy',
+    }),
   }
   // sccache starts a server of the side's own. Only its newer versions know the socket.
   const sccache = {
@@ -111,7 +144,7 @@ export function toolVariables(side: Side, hasView: boolean): (environment: Varia
       ...Object.fromEntries(extended),
       ...sccache,
       ...(environment['XDG_RUNTIME_DIR'] && { XDG_RUNTIME_DIR: temporary }),
-      ...(!hasView && { XDG_CACHE_HOME: join(own, 'cache') }),
+      ...(!hasView && ofPlain),
     }
   }
 }

@@ -15,7 +15,11 @@ const SYSTEM = /^\/(?:usr(?!\/local)|lib\w*|etc|nix|snap)\//
 const PACKAGE =
   /^(.*\/(?:site|dist)-packages)\/|^(.*\/node_modules\/((?:@[^/]+\/)?[^./][^/]*))\/|\/gems\/([^/]+)-\d[^/]*\/|\/vendor\/([^/]+\/[^/]+)\//
 const OWN_PROGRAM = join(import.meta.dirname, '../../..')
-const STAMP_WORD = /version|commit|revision|hash|sha\b|date|tag\b|built|TYPE_CHECKING/i
+/** Only a line that has one of these names may give a value. */
+const STAMP_NAME =
+  /(?<![a-z])(?:version|commit|revision|(?:build|git)_?(?:date|time|hash|sha|tag)|TYPE_CHECKING)|(?:build|git)(?:Version|Commit)/i
+const VALUE = /["'\d]|\b(?:true|false)\b|\w\(/i
+const STAMP = /["']\D{0,20}(?:\d+[.-]\d+|[0-9a-f]{7})/
 const STAMP_BYTES_MAX = 4096
 
 /** The author's paths. `used` is what `usedFiles` gives, and `interpreters` are the programs that a member starts from elsewhere. */
@@ -52,10 +56,13 @@ export function authorsCode(
 /** Whether the file only states a version, as those of setuptools-scm or `git describe` do. */
 export function isVersionStamp(path: string): boolean {
   if (statSync(path).size > STAMP_BYTES_MAX) return false
-  const statements = readManifest('/', path)
-    .split('\n')
-    .filter((line) => !/^\s*(?:# |\/\/|\/?\*)/.test(line) && /[=("'\d]/.test(line))
-  return statements.length > 0 && statements.every((line) => STAMP_WORD.test(line))
+  const code = readManifest('/', path).replace(
+    /"""[\s\S]*?"""|\/\*[\s\S]*?\*\/|^\s*(?:# |\/\/).*/gm,
+    '',
+  )
+  return (
+    STAMP.test(code) && code.split('\n').every((line) => !VALUE.test(line) || STAMP_NAME.test(line))
+  )
 }
 
 /** Returns a function that names the released package of a file. It gives undefined for any other file, such as one of a package that was built from a folder. */

@@ -42,7 +42,7 @@ export async function checkPrograms(
   if (base.revision.checkout === candidate.revision.checkout || (await areIdentical(builds)))
     return builds
   refuseAuthorsFiles(builds, repository)
-  const unused = judgeAuthorsCode(builds)
+  const unused = await judgeAuthorsCode(builds)
   const saved = findSharedState(builds)
   if (saved !== undefined) {
     refuseUnmeasured(

@@ -59,7 +59,8 @@ type SeenFile = {
 }
 
 const BUNDLE = /(?:^|\/)(?:dist|build|out|target)\/.*\.(?:[cm]?js|class)$/
-const MANIFEST = /(?:^|\/)(?:Makefile|CMakeLists\.txt|Cargo\.\w+|go\.mod|pom\.xml|.*\.gradle)$/
+export const MANIFEST: RegExp =
+  /(?:^|\/)(?:Makefile|CMakeLists\.txt|Cargo\.\w+|go\.mod|pom\.xml|.*\.gradle)$/
 /** Installed packages, and the interpreters of virtual environments. */
 const DEPENDENCY =
   /(?:^|\/)(?:node_modules|site-packages|lib\/python[\d.]+|gems|vendor|deps)\/|\/bin\/python[\d.]*$/

@@ -24,7 +24,7 @@ export function findSharedState(builds: Builds): string | undefined {
         const path = join(folder, name)
         const stats = unlessGone(undefined, () => lstatSync(path))
         if (stats?.isDirectory())
-          return depth < DEPTH_MAX && (stats.mtimeMs > fromMs || candidate.files?.refersTo(name))
+          return depth < DEPTH_MAX && candidate.files?.refersTo(name)
             ? savedIn(path, depth + 1)
             : []
         if (!stats?.isFile() || stats.size === 0) return []
@@ -42,13 +42,9 @@ export function findSharedState(builds: Builds): string | undefined {
     )
   const mayBeNamed = saved.some((path) => candidate.files?.refersTo(basename(path)))
   const names = new Set(mayBeNamed ? quotedIn(commit.ids.keys()) : [])
-  // The edited code may compute a number in the name, as in `member-{port}.json` or `member-%d.json`.
-  const patterns = new Set(
-    quotedIn(changedPaths(builds))
-      .map((name) => name.replace(/\$?\{[^}]*\}|%\w/g, '0'))
-      .filter((name) => /[a-z]{3}/i.test(name)),
+  // The edited code may add the user's id to the name, as in `member-{uid}.json` or `member-%d.json`.
+  const computed = quotedIn(changedPaths(builds)).map((name) =>
+    name.replace(/\$?\{[^}]*\}|%\w/g, String(process.getuid?.())),
   )
-  return saved.find(
-    (path) => names.has(basename(path)) || patterns.has(basename(path).replace(/\d+/g, '0')),
-  )
+  return saved.find((path) => names.has(basename(path)) || computed.includes(basename(path)))
 }

@@ -298,7 +298,7 @@ async function projectSide(
     fingerprint,
     executed: { ...executed, content },
     ignored: lacking,
-    inputs: { built, loaded },
+    inputs: { built, loaded, isObserved },
     source,
   }
 }

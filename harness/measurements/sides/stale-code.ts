@@ -10,7 +10,9 @@ import { readManifest } from '../../building/libraries/checkout.ts'
 import { UserError } from '../../machine/errors.ts'
 import { isWithin, withAncestors } from '../../machine/files/read.ts'
 import { authorsCode, isVersionStamp, LIBRARY, releasedPackages } from './authors-code.ts'
+import { MANIFEST } from './executed-files.ts'
 import { changedInputs } from './identical-builds.ts'
+import { type Rewrites, rewritesSinceBase } from './rewrites.ts'
 import type { Build, Builds } from './side.ts'
 import { type Inputs, sourcesNamedIn, usedFiles } from './used-files.ts'
 
@@ -20,16 +22,19 @@ type Pair = readonly [Inputs, Inputs]
 const TEST_FILE =
   /(?:^|\/)(?:test_[^/]*|conftest)\.py$|[._](?:test|spec)\.(?:[cm]?[jt]sx?|py|rb)$|Test\.(?:java|kt)$/
 
+const PATCH_OR_ARCHIVE = /\.(?:patch|diff|whl|tgz|tar\.\w+|zip|gem)$/
+
 /** The author's files by the released package or the library that they belong to. All others have no name. */
 type Code = ReadonlyMap<string | undefined, readonly string[]>
 
 /** Throws if that code may be stale. Otherwise returns the changed files that it could be made from, if there are any. */
-export function judgeAuthorsCode(builds: Builds): Executed['unused'] {
+export async function judgeAuthorsCode(builds: Builds): Promise<Executed['unused']> {
   const [before, after] = [builds.base.inputs, builds.candidate.inputs]
   if (before === undefined || after === undefined) return undefined
   const sides: Pair = [before, after]
   const changed = changedInputs(builds).filter((path) => !isOnlyRelease(path, sides))
-  const skipped = new Set(haveSameProgram(builds) ? changed : [])
+  const [ofOne, ofOther] = [builds.base, builds.candidate].map(builtCode)
+  const skipped = new Set(ofOne !== '' && ofOne === ofOther ? changed : [])
   const ofBase = examine(builds.base, before, skipped)
   const ofCandidate = examine(builds.candidate, after, skipped)
   const used = ofBase.used.union(ofCandidate.used)
@@ -39,10 +44,11 @@ export function judgeAuthorsCode(builds: Builds): Executed['unused'] {
     (path) => packageOf(path) ?? libraryName(path, before.built.repository),
   )
   for (const source of changed) refuseCopy(source, code, sides)
+  const rewrites = await rewritesSinceBase(builds.base, before.built.repository)
   const suspects = changed
     .filter((source) => !used.has(source) && !TEST_FILE.test(source))
     .flatMap((source) =>
-      olderCode(source, code, sides)
+      olderCode(source, code, sides, rewrites)
         .slice(0, 1)
         .map((older) => ({ source, older })),
     )
@@ -50,7 +56,9 @@ export function judgeAuthorsCode(builds: Builds): Executed['unused'] {
   return {
     files: suspects.map(({ source }) => source),
     older: nameOf(suspects[0].older, sides),
-    isWholeChange: !changed.some((path) => used.has(path)),
+    isWholeChange: !changed.some(
+      (path) => used.has(path) || (MANIFEST.test(path) && ofOne !== ofOther),
+    ),
   }
 }
 
@@ -72,7 +80,7 @@ function refuseCopy(source: string, code: Code, sides: Pair): void {
 }
 
 /** The code that could be made from a changed file that is not used. Throws if any of it is newer than that file. */
-function olderCode(source: string, code: Code, sides: Pair): string[] {
+function olderCode(source: string, code: Code, sides: Pair, rewrites: Rewrites): string[] {
   const { repository, checkedOutAtMs } = sides[0].built
   const texts = CODE_FILE.test(source) ? [] : textsOf(source, sides)
   const repinned = code.keys().find((name) => name !== undefined && pinsDiffer(name, texts))
@@ -85,8 +93,13 @@ function olderCode(source: string, code: Code, sides: Pair): string[] {
     name === undefined || isMadeFrom(source, name, all) ? all : [],
   )
   const editedAtMs = changedAtMs(join(repository, source))
-  // A file that the author has edited since the checkout has lost its age.
-  const newer = paths.find((path) => editedAtMs > checkedOutAtMs || changedAtMs(path) >= editedAtMs)
+  // The file has lost its age if the author has edited it since the checkout, or if git may have written it again after the code was made.
+  const mayBeNewer = (madeAtMs: number): boolean =>
+    madeAtMs >= editedAtMs ||
+    editedAtMs > checkedOutAtMs ||
+    (madeAtMs >= rewrites.baseAtMs &&
+      rewrites.timesMs.some((atMs) => madeAtMs < atMs && atMs <= editedAtMs))
+  const newer = paths.find((path) => mayBeNewer(changedAtMs(path)))
   if (newer === undefined) return paths
   const name = nameOf(newer, sides)
   return refuse(
@@ -116,15 +129,12 @@ function isOnlyRelease(path: string, sides: Pair): boolean {
   return before !== after && withoutOwnVersion(path, before) === withoutOwnVersion(path, after)
 }
 
-/** Whether the builds wrote the same code for the members. */
-function haveSameProgram({ base, candidate }: Builds): boolean {
-  const [before, after] = [base, candidate].map(({ executed }) =>
-    (executed?.files ?? [])
-      .flatMap(({ origin, digest }) => (origin === 'built' ? digest : []))
-      .sort()
-      .join(),
-  )
-  return before !== '' && before === after
+/** The digests of what the build wrote for the members. */
+function builtCode({ executed }: Build): string {
+  return (executed?.files ?? [])
+    .flatMap(({ origin, digest }) => (origin === 'built' ? digest : []))
+    .sort()
+    .join()
 }
 
 /** A library outside the project counts as a package. */
@@ -139,14 +149,10 @@ function pinsDiffer(name: string, texts: readonly string[]): boolean {
   return Boolean(before && after) && before !== after
 }
 
-/** A released package is made only from a file that is named after it, such as a patch, and a library also from the source that it names. */
+/** A released package is made only from a patch or an archive that is named after it, and a library also from the source that it names. */
 function isMadeFrom(source: string, name: string, paths: readonly string[]): boolean {
-  const isNamed =
-    !CODE_FILE.test(source) &&
-    source
-      .toLowerCase()
-      .split(/[^a-z\d-]+/)
-      .includes(basename(name).toLowerCase())
+  const words = source.toLowerCase().split(/[^a-z\d-]+|-(?=\d)/)
+  const isNamed = PATCH_OR_ARCHIVE.test(source) && words.includes(basename(name).toLowerCase())
   const libraries = paths.filter(
     (path) => LIBRARY.test(path) && basename(path).startsWith(`lib${name}.`),
   )

@@ -3,26 +3,34 @@
  * opened a file is not enough, because it also opens generators, and git opens every file.
  */
 import { readFileSync } from 'node:fs'
-import { basename, dirname, extname, relative } from 'node:path'
+import { basename, dirname, extname, isAbsolute, relative } from 'node:path'
 import { CODE_FILE, COMPILED } from '../../../analysis/records/executed.ts'
 import type { BuiltProject } from '../../building/checkout/build-project.ts'
 import { readManifest } from '../../building/libraries/checkout.ts'
 import { ElfFile } from '../../machine/elf-file.ts'
 import { isRegular, isWithin } from '../../machine/files/read.ts'
 
-/** A side, and the absolute paths of all that its first member has run or read. */
-export type Inputs = { readonly built: BuiltProject; readonly loaded: readonly string[] }
+/** A side, and the absolute paths of all that its first member has run or read. Unless that `isObserved`, they are only those of its command. */
+export type Inputs = {
+  readonly built: BuiltProject
+  readonly loaded: readonly string[]
+  readonly isObserved: boolean
+}
 
 const TRANSPILED = /\.[cm]?[jt]sx?$/
+/** A statement that imports, includes or embeds a file, in C, Go, JavaScript, Python, Ruby or Rust. */
 const IMPORT =
-  /^(?!\s*(?:\/?\*|# |\/\/(?!go:embed))).*\b(?:import|from|require|include|embed)(?:_\w+)?\b.*/gm
+  /^[ \t]*(?:import|from \S+ import|# *(?:include|embed)|\/\/go:embed)\b.*|\b(?:from|require(?:_relative)?|import|include\w*!)\s?\(?["'][^"'\s]+["']/gm
 const QUOTED = /["'`<][^"'`<>]+["'`>]/g
 const CONSTRAINT = /^\/\/ ?(?:go:|\+)build /m
 const EXCLUDED = /^\/\/ ?(?:go:|\+)build ignore\b/m
 
 /** Relative to the checkout. `skipped` has files that are known not to be compiled in. */
-export function usedFiles({ built, loaded }: Inputs, skipped: ReadonlySet<string>): Set<string> {
-  const { folder, tree, commit, given, reads, hasBuilt } = built
+export function usedFiles(
+  { built, loaded, isObserved }: Inputs,
+  skipped: ReadonlySet<string>,
+): Set<string> {
+  const { repository, folder, tree, commit, given, reads, hasBuilt } = built
   const tracked = [...commit.ids.keys()]
   const files = new Set([...tracked, ...given.code, ...given.settings])
   const own = loaded.filter((path) => isWithin(tree, path)).map((path) => relative(tree, path))
@@ -35,15 +43,14 @@ export function usedFiles({ built, loaded }: Inputs, skipped: ReadonlySet<string
   const scripts = outputs.filter((path) => TRANSPILED.test(path))
   // Unless the members run a script that the build has written, it has read JavaScript only to run or to check it.
   const isSource = (path: string): boolean =>
-    COMPILED.test(path) || (scripts.length > 0 && TRANSPILED.test(path))
+    COMPILED.test(path) || ((scripts.length > 0 || !isObserved) && TRANSPILED.test(path))
   const sources = hasBuilt ? tracked.filter(isSource) : []
   const read = sources.filter((path) => !skipped.has(path) && (reads?.has(path) ?? true))
-  const compiled = compiledAmong(
-    read,
-    sources,
-    [...scripts, ...outputs.flatMap(sourcesNamedIn)],
-    tree,
-  )
+  // The standard library has files of the same names.
+  const isOwn = (name: string): boolean =>
+    !isAbsolute(name) || isWithin(repository, name) || isWithin(tree, name)
+  const names = [...scripts, ...outputs.flatMap(sourcesNamedIn).filter(isOwn)]
+  const compiled = compiledAmong(read, sources, names, tree)
   return withImports([...own, ...compiled], [...files], tree)
 }
 
@@ -68,13 +75,11 @@ function compiledAmong(read: string[], files: string[], names: string[], tree: s
       .map(dirname),
   )
   return read.filter((path) => {
-    if (named.has(path)) return true
-    if (!path.endsWith('.go')) return !languages.has(languageOf(path))
-    // A file with nothing but constants and types is compiled with its package.
+    if (!path.endsWith('.go')) return named.has(path) || !languages.has(languageOf(path))
     const text = readManifest(tree, path)
-    return packages.size > 0
-      ? packages.has(dirname(path)) && !CONSTRAINT.test(text)
-      : !EXCLUDED.test(text)
+    // A file with nothing but constants and types is compiled with its package.
+    const isInPackage = packages.has(dirname(path)) && !CONSTRAINT.test(text)
+    return !EXCLUDED.test(text) && (named.has(path) || isInPackage || packages.size === 0)
   })
 }
 
@@ -89,15 +94,19 @@ function keyOf(path: string): string {
   return path.replace(TRANSPILED, '.js')
 }
 
-/** The files whose paths end most like the name. Of those, a file whose whole path is there comes first. */
+/** The files whose paths end most like the name. A compiler gives all of a path or its end, whereas a script is written to another folder. */
 function closest(name: string, files: readonly string[] = []): string[] {
-  const wanted = keyOf(name).split('/').toReversed()
+  const wanted = keyOf(name)
+    .split('/')
+    .filter((part) => !/^\.*$/.test(part))
+    .toReversed()
   const scoreOf = (path: string): number => {
     const parts = keyOf(path).split('/').toReversed()
     const differingAt = parts.findIndex((part, at) => part !== wanted[at])
-    return differingAt === -1 ? parts.length + 0.5 : differingAt
+    if (differingAt === -1) return parts.length + 0.5
+    return differingAt === wanted.length || TRANSPILED.test(name) ? differingAt : 0
   }
-  const best = Math.max(...files.map(scoreOf))
+  const best = Math.max(1, ...files.map(scoreOf))
   return files.filter((path) => scoreOf(path) === best)
 }
 
