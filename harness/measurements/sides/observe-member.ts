@@ -76,6 +76,12 @@ export async function observeMember(
   const stderrPath = join(scratch.path, 'stderr')
   const lines: string[] = []
   const output = (): string => [...lines, readText(stderrPath)].join('\n')
+  const findDenial = () =>
+    tree &&
+    denialIn(
+      maskOutput(output()).replace(/^# .*/gm, ''),
+      sampleCommand(program, protocol).cwd ?? tree,
+    )
   const listReads = tree === undefined ? undefined : await watchReads(tree)
   const deadlineMs = program.adapted?.adapter.timeoutMs ?? readyDeadlineMs ?? READY_DEADLINE_MS
   const beganAtMs = performance.now()
@@ -97,11 +103,11 @@ export async function observeMember(
     const [member] = started.cluster.processes
     const { startError } = started.cluster
     // The last line of a member that kept running does not say why we never saw it become ready.
-    if (startError && member?.condition !== 'died') {
+    if (startError && member?.condition !== 'died' && !findDenial()) {
       const isLate = performance.now() - beganAtMs >= deadlineMs
       return { startFailure: notReadyText(startError), ...(isLate && { neverReady: startError }) }
     }
-    if (member?.condition !== 'running')
+    if (startError || member?.condition !== 'running')
       throw new Error(started.cluster.brokenBy ?? member?.describeEnd())
     if (lacksEvents) observed.noteSilence(EVENT_WAIT_MS.full)
     const pids = pidsOfTree(member.pid)
@@ -116,14 +122,12 @@ export async function observeMember(
     return { started: commands, loaded }
   } catch (error) {
     if (signal.aborted) throw interruptedBuild(error)
-    const said = maskOutput(output())
-    const denial =
-      tree && denialIn(said.replace(/^# .*/gm, ''), sampleCommand(program, protocol).cwd ?? tree)
+    const denial = findDenial()
     if (denial)
       throw new UnmeasurableError(`a member does not start, because ${denial.reason}`, {
         suggestion: denial.remedy,
       })
-    return { startFailure: startFailure(maskOutput(messageOf(error)), said) }
+    return { startFailure: startFailure(maskOutput(messageOf(error)), maskOutput(output())) }
   }
 }
 
