@@ -21,8 +21,8 @@ const STARTERS = {
 
 const COMMANDS = ['compare v1', 'check . --against v1 --case crash', 'bisect v1 HEAD']
 
-/** A view keeps to itself what is written elsewhere. */
-const BUILDS = 'cache/swimbench/seen'
+/** The one file outside their checkouts that the sides may write. */
+const BUILDS = 'seen'
 /** For a side, this reports what it sees, changes all that git lets it change, and fails. */
 const BUILD = `case $(git rev-parse --absolute-git-dir) in "$TOP"/user/*) exit 0;; esac
 echo "$(cat version) $(git describe --tags)" $(printenv $(git rev-parse --local-env-vars)) >> "$TOP/${BUILDS}"
@@ -35,7 +35,7 @@ async function runFromGit(layout, starter, command) {
   const box = await gitSandbox()
   const state = 'find "$TOP/user" -type f -exec cksum {} + | sort'
   const swimbench = [process.execPath, ...CHEAP_CLI, ENTRY].map((word) => `"${word}"`).join(' ')
-  const call = `sh -c 'echo $$ > "$TOP/pid"; exec "$@"' - ${swimbench} ${command} --out "$TOP/out" >> "$TOP/log" 2>&1; echo $? > "$TOP/code"`
+  const call = `SWIMBENCH_WRITABLE="$TOP/${BUILDS}" sh -c 'echo $$ > "$TOP/pid"; exec "$@"' - ${swimbench} ${command} --out "$TOP/out" >> "$TOP/log" 2>&1; echo $? > "$TOP/code"`
   const gate = ['#!/bin/sh', `${state} > "$TOP/before"`, call, `${state} > "$TOP/after"`]
   writeFileSync(box.at('gate'), gate.join('\n'), { mode: 0o755 })
   writeFileSync(box.at('build'), BUILD)

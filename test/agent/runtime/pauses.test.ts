@@ -33,9 +33,13 @@ test('requested garbage collections are reported as such, with their type and du
   const gc = runInNewContext('gc') as NodeJS.GCFunction
   const told: GcPause[] = []
   observeGarbageCollection((pause, _, wasRequested) => wasRequested && told.push(pause))
-  gc({ type: 'minor', execution: 'sync' })
-  gc({ type: 'major', execution: 'sync' })
   const has = (wanted: string) => told.some(([type]) => type === wanted)
-  while (!has('minor') || !has('major')) await nextTurn()
+  // A request is not always reported as one, so it is repeated.
+  for (let turn = 0; turn < 200 && !(has('minor') && has('major')); turn++) {
+    if (!has('minor')) gc({ type: 'minor', execution: 'sync' })
+    if (!has('major')) gc({ type: 'major', execution: 'sync' })
+    await nextTurn()
+  }
+  assert.ok(has('minor') && has('major'))
   assert.ok(told.every(([type, durationMs]) => type !== 'other' && durationMs > 0))
 })
