@@ -69,7 +69,7 @@ describe('a Cargo project', { skip: findProgram('cargo') === undefined && 'needs
     sh(root, 'rm -r target Cargo.lock')
     const trees = await pair()
     assert.deepEqual(outcomes(trees), ['a2 compiled', 'b2 reused'])
-    assert.ok(trees.every((tree) => isCacheEntry(dirname(tree))))
+    assert.ok(trees.every((tree) => isCacheEntry(dirname(dirname(tree)))))
   })
 
   test('compiles a dependency again that reads a changed file of the project', async (t) => {
