@@ -19,7 +19,7 @@ const OWN_PROGRAM = join(import.meta.dirname, '../../..')
 const STAMP_NAME =
   /(?<![a-z])(?:version|commit|revision|(?:build|git)_?(?:date|time|hash|sha|tag)|TYPE_CHECKING)|(?:build|git)(?:Version|Commit)/i
 const VALUE = /["'\d]|\b(?:true|false)\b|\w\(/i
-const STAMP = /["']\D{0,20}(?:\d+[.-]\d+|[0-9a-f]{7})/
+const STAMP = /["']\d|["']\D{0,20}(?:\d+[.-]\d+|[0-9a-f]{7})/
 const STAMP_BYTES_MAX = 4096
 
 /** The author's paths. `used` is what `usedFiles` gives, and `interpreters` are the programs that a member starts from elsewhere. */
