@@ -1,5 +1,5 @@
 /**
- * Whoever knows the id of a Node.js inspector can run code in its process. Node normally tells the id to every local user over
+ * The id of a Node.js inspector allows code to be run in its process. Node normally tells the id to every local user over
  * HTTP. With `HIDE_INSPECTOR_ID`, it only prints it, so it is taken from the member's output and masked there.
  */
 

@@ -4,7 +4,7 @@
  */
 import { delimiter, isAbsolute } from 'node:path'
 import { isWithin } from '../files/read.ts'
-import type { RunsAs } from '../sudo/runs-as.ts'
+import { beforeProgram, type RunsAs } from '../sudo/runs-as.ts'
 import { LANDLOCK_VARIABLES, landlockWords } from './landlock.ts'
 
 export type Variables = Readonly<Record<string, string | undefined>>
@@ -51,10 +51,8 @@ export function confinedAt(cwd: string | undefined, launch: Launch, runsAs?: Run
   const added = confinement.variables({ ...process.env, ...launch.variables }, runsAs)
   const variables = { ...launch.variables, ...added }
   if (perl === undefined) return { words, variables }
-  // Landlock would keep a member from entering its network.
-  const programAt = words[0] === 'nsenter' ? words.indexOf('--') + 1 : 0
   return {
-    words: words.toSpliced(programAt, 0, ...landlockWords(perl, writable)),
+    words: beforeProgram(words, landlockWords(perl, writable)),
     variables: { ...variables, ...LANDLOCK_VARIABLES },
   }
 }

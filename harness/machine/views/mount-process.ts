@@ -3,7 +3,7 @@
  * JSON, answers with an empty line, and ends with its stdin. It calls the kernel itself, because a view may need a thousand mounts.
  */
 import { chmodSync, closeSync, existsSync, fstatSync, openSync } from 'node:fs'
-import { dirname } from 'node:path'
+import { dirname, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { getSystemErrorMessage } from 'node:util'
 import koffi from 'koffi'
@@ -81,7 +81,10 @@ function attach(fd: number, at: string): void {
 /** Each mount is prepared while its source can still be seen. */
 function mountAll({ folder, layer, mounts }: Plan): void {
   const prepared = mounts.flatMap((mount, number) =>
-    prepare(mount, `${dirname(layer)}/work/${number}`).map((fd) => ({ fd, at: mount.at })),
+    prepare(mount, join(dirname(layer), 'work', String(number))).map((fd) => ({
+      fd,
+      at: mount.at,
+    })),
   )
   makeReadOnly('/', AT_FDCWD, '/')
   for (const { fd, at } of prepared) attach(fd, at)
