@@ -25,15 +25,15 @@ async function checked(project: Project, args: string[] = [], cwd = project.path
   return { ...result, program: measured()[0]?.program }
 }
 
-/** What the base and the candidate had built. */
-async function compared(project: Project, args: string[], cwd = project.path) {
-  const { executor, measured } = mockContext()
+/** What the base and the candidate had built. It is read during their runs, because the checkouts go when the command ends. */
+async function compared(project: Project, args: string[], cwd = project.path, read = builtBy) {
+  const built = new Map<string, string>()
+  const { executor } = mockContext(({ name, program }) => {
+    built.set(name.includes('base') ? 'base' : 'candidate', read(program))
+  })
   const { code, stderr } = await project.cli(['compare', ...args, ...COMPARE], { executor, cwd })
   assert.equal(code, 0, stderr)
-  const runs = ['base', 'candidate'].map((side) =>
-    measured().find(({ name }) => name.includes(side)),
-  )
-  return runs.map((run) => run && builtBy(run.program))
+  return [built.get('base'), built.get('candidate')]
 }
 
 describe('a project with an adapter', () => {
@@ -104,10 +104,9 @@ describe('a project with an adapter', () => {
       adapterText().replace("'true'", JSON.stringify(join(project.path, 'built'))),
     )
     project.write('built', 'two')
-    const { executor, measured } = mockContext()
-    await project.cli(['compare', 'HEAD~1', 'HEAD', ...COMPARE], { executor })
-    const started = measured().map(({ program }) => sampleCommand(program, PRESETS.default).file)
-    assert.deepEqual(started.map((file) => readFileSync(file, 'utf8')).sort(), ['one', 'two'])
+    const started = (program) => readFileSync(sampleCommand(program, PRESETS.default).file, 'utf8')
+    const files = await compared(project, ['HEAD~1', 'HEAD'], project.path, started)
+    assert.deepEqual(files, ['one', 'two'])
   })
 
   test('is not measured at a commit that lacks the program and has nothing to build it', async () => {
