@@ -19,6 +19,11 @@ import {
 
 /** How long a process that is exiting waits for us to fetch its samples. */
 const EXIT_MS_MAX = 30_000
+/**
+ * Node queues each of the session's messages as a microtask, from an interrupt. One that comes just after the microtasks have run
+ * waits for the next turn of the worker's event loop, which a timer must therefore bring about.
+ */
+const TURN_MS = 100
 
 /** Runs in the worker, on whichever Node the process has. It leaves itself out of the list of workers. */
 const WORKER = String.raw`
@@ -34,6 +39,7 @@ process.on('exit', () => {
 })
 socket.on('close', () => process.exit()).write(token + '\n')
 session.connectToMainThread()
+setInterval(() => {}, ${TURN_MS})
 session.on('inspectorNotification', (message) => isSelf(message) || send(message))
 parentPort.on('message', () => send({ method: 'NodeRuntime.waitingForDisconnect' }))
 require('node:readline').createInterface({ input: socket }).on('line', (line) => {

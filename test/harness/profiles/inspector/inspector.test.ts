@@ -156,6 +156,16 @@ describe('the inspector backend', () => {
     )
   })
 
+  test('gets the reply to every call, however soon it comes', async () => {
+    await using running = await startNode('setInterval(() => {}, 1000)', [ON_ANY_PORT])
+    // Replies race with the bridge's own code most often while that is still cold.
+    for (const _session of [1, 2, 3, 4]) {
+      await using session = await InspectorSession.open({ pid: running.pid, isOurs: true }, signal)
+      for (let call = 0; call < 300; call++)
+        assert.deepEqual(await session.main?.call('Profiler.enable'), {})
+    }
+  })
+
   test('leaves no thread in the process after swimbench is killed', async () => {
     await using running = await startNode('setInterval(() => {}, 1000)', [ON_ANY_PORT])
     const module = import.meta.resolve(
@@ -168,7 +178,7 @@ describe('the inspector backend', () => {
     )
     const hasBridge = (): boolean =>
       readThreads(running.pid).some(({ name }) => name === 'swimbench')
-    assert.ok(hasBridge())
+    assert.ok(hasBridge(), profiler.stderrTail)
     profiler.signal('SIGKILL')
     const deadline = AbortSignal.timeout(30_000)
     while (hasBridge()) await sleep(20, undefined, { signal: deadline })
