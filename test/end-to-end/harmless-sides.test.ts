@@ -78,17 +78,18 @@ for (const [name, situation] of Object.entries(SITUATIONS)) {
   })
 }
 
-for (const [step, outcome] of Object.entries({
-  build: 'does not build',
-  member: 'does not start',
-})) {
+// The remedy opens the file's folder, but never the whole home folder.
+for (const [step, outcome, path, remedy] of [
+  ['build', 'does not build', 'disk/written', 'disk, set SWIMBENCH_WRITABLE=/\\S+/disk'],
+  ['member', 'does not start', 'home/new', 'create it and set SWIMBENCH_WRITABLE=/\\S+/home/new'],
+]) {
   test(`a denied write of a ${step} names the path and the remedy`, { skip }, async () => {
     const output = await tryIn(
       SITUATIONS['a user on Ubuntu'],
-      () => `test $1 != ${step} || echo >~/written`,
+      (top) => `test $1 != ${step} || echo >${top}/${path}`,
     )
-    assert.match(output, new RegExp(`${outcome}, because it may not change /\\S+/written,`))
-    assert.match(output, /SWIMBENCH_WRITABLE=\/\S+\/home\n.*unchanged/s)
+    assert.match(output, new RegExp(`${outcome}, because it may not change /\\S+/${path},`))
+    assert.match(output, new RegExp(`${remedy}\n.*unchanged`, 's'))
   })
 }
 

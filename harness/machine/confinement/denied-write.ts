@@ -1,8 +1,9 @@
 /** The kernel does not say what it has denied. This finds that in the output of a confined program, and words the remedy. */
 import { existsSync } from 'node:fs'
-import { dirname, resolve } from 'node:path'
+import { basename, dirname, resolve } from 'node:path'
 import { shellWord } from '../../../analysis/formatting/shell-word.ts'
 import { isWithin, isWritable, realPath, withAncestors } from '../files/read.ts'
+import { userHome } from '../files/user-cache.ts'
 import {
   type Confinement,
   confinementAround,
@@ -43,12 +44,19 @@ export function denialIn(output: string, cwd: string): Denial | undefined {
 }
 
 export function denialOf(path: string): Denial {
-  // A file is replaced through its folder.
-  const folder = withAncestors(dirname(path)).find(existsSync) ?? '/'
   const remedy = /\/(?:site|dist)-packages\//.test(path)
     ? 'Let the build make an environment in the checkout, with python3 -m venv .venv && .venv/bin/pip install …, and start .venv/bin/python.'
-    : `Let it write to a relative path or to TMPDIR instead. To let every commit change that folder, set ${WRITABLE_VARIABLE}=${shellWord(folder)}`
+    : `Let it write to a relative path or to TMPDIR instead. ${howToOpen(path)}`
   return { reason: `it may not change ${path}, which is outside its checkout`, remedy }
+}
+
+/** A file is replaced through its folder. The home folder and those above it hold too much to be opened for that. */
+function howToOpen(path: string): string {
+  const folder = withAncestors(dirname(path)).find(existsSync) ?? '/'
+  const entry = withAncestors(path).find((one) => dirname(one) === folder) ?? path
+  const opened = isWithin(folder, realPath(userHome())) ? entry : folder
+  const steps = existsSync(opened) ? 'set' : 'create it and set'
+  return `To let every commit change ${basename(opened)}, ${steps} ${WRITABLE_VARIABLE}=${shellWord(opened)}`
 }
 
 /** A member that goes on after a denied write may skip the very work that is to be judged. Undefined unless `cwd` is confined. */
