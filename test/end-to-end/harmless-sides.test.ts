@@ -81,7 +81,7 @@ for (const [name, situation] of Object.entries(SITUATIONS)) {
 // The remedy opens the file's folder, but never the whole home folder.
 for (const [step, outcome, path, remedy] of [
   ['build', 'does not build', 'disk/written', 'disk, set SWIMBENCH_WRITABLE=/\\S+/disk'],
-  ['member', 'does not start', 'home/new', 'create it and set SWIMBENCH_WRITABLE=/\\S+/home/new'],
+  ['member', 'does not start', 'home/new', 'create it and set SWIMBENCH_WRITABLE=/\\S+/new'],
 ]) {
   test(`a denied write of a ${step} names the path and the remedy`, { skip }, async () => {
     const output = await tryIn(
