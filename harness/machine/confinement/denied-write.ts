@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { shellWord } from '../../../analysis/formatting/shell-word.ts'
-import { isWithin, isWritable, realPath, withAncestors } from '../files/read.ts'
+import { isWithin, isWritable, nearestExisting, realPath, withAncestors } from '../files/read.ts'
 import { userHome } from '../files/user-cache.ts'
 import {
   type Confinement,
@@ -52,7 +52,7 @@ export function denialOf(path: string): Denial {
 
 /** A file is replaced through its folder. The home folder and those above it hold too much to be opened for that. */
 function howToOpen(path: string): string {
-  const folder = withAncestors(dirname(path)).find(existsSync) ?? '/'
+  const folder = nearestExisting(dirname(path))
   const entry = withAncestors(path).find((one) => dirname(one) === folder) ?? path
   const opened = isWithin(folder, realPath(userHome())) ? entry : folder
   const steps = existsSync(opened) ? 'set' : 'create it and set'
@@ -83,7 +83,7 @@ function deniedPath(output: string, { writable }: Confinement, cwd: string): str
       .findLast(Boolean)
     const path = (named ?? [])
       .map((name) => realPath(resolve(cwd, name)))
-      .filter((one) => !isWithin(cwd, one) && isWritable(withAncestors(one).find(existsSync) ?? ''))
+      .filter((one) => !isWithin(cwd, one) && isWritable(nearestExisting(one)))
       .findLast((one) => READ_ONLY.test(line) || !writable.some((open) => isWithin(open, one)))
     if (path !== undefined) return path
   }

@@ -134,3 +134,8 @@ export function isWithin(folder: string, path: string): boolean {
 export function withAncestors(path: string): string[] {
   return dirname(path) === path ? [path] : [path, ...withAncestors(dirname(path))]
 }
+
+/** An absolute path if it exists, and otherwise the nearest folder above it that does. */
+export function nearestExisting(path: string): string {
+  return withAncestors(path).find(existsSync) ?? '/'
+}

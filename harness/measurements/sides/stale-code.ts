@@ -2,13 +2,13 @@
  * Judges the author's code that both sides have, by use and age. If the program does not use a changed file, newer code may have been
  * made from that, and would hide the change. Older code is what the author's own command runs too.
  */
-import { existsSync, lstatSync } from 'node:fs'
+import { lstatSync } from 'node:fs'
 import { basename, isAbsolute, join, relative } from 'node:path'
 import { CODE_FILE, type Executed } from '../../../analysis/records/executed.ts'
 import { pinnedVersions, withoutOwnVersion } from '../../building/checkout/requirements.ts'
 import { readManifest } from '../../building/libraries/checkout.ts'
 import { UserError } from '../../machine/errors.ts'
-import { isWithin, withAncestors } from '../../machine/files/read.ts'
+import { isWithin, nearestExisting } from '../../machine/files/read.ts'
 import { authorsCode, isVersionStamp, LIBRARY, releasedPackages } from './authors-code.ts'
 import { MANIFEST } from './executed-files.ts'
 import { changedInputs } from './identical-builds.ts'
@@ -165,7 +165,7 @@ function isMadeFrom(source: string, name: string, paths: readonly string[]): boo
 
 /** Installers set old modification times, but no program can set a change time. A deleted file has that of its folder. */
 function changedAtMs(path: string): number {
-  return lstatSync(withAncestors(path).find(existsSync) ?? '/').ctimeMs
+  return lstatSync(nearestExisting(path)).ctimeMs
 }
 
 function refuse(reason: string, action: string, more = ''): never {
