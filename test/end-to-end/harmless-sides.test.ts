@@ -79,9 +79,9 @@ for (const [name, situation] of Object.entries(SITUATIONS)) {
 }
 
 // The remedy opens the file's folder, but never the whole home folder.
-for (const [step, outcome, path, remedy] of [
-  ['build', 'does not build', 'disk/written', 'disk, set SWIMBENCH_WRITABLE=/\\S+/disk'],
-  ['member', 'does not start', 'home/new', 'create it and set SWIMBENCH_WRITABLE=/\\S+/new'],
+for (const [step, outcome, path, advice, opened] of [
+  ['build', 'does not build', 'disk/written', 'disk, set', 'disk'],
+  ['member', 'does not start', 'home/new', 'new, create it and set', 'home/new'],
 ]) {
   test(`a denied write of a ${step} names the path and the remedy`, { skip }, async () => {
     const output = await tryIn(
@@ -89,6 +89,7 @@ for (const [step, outcome, path, remedy] of [
       (top) => `test $1 != ${step} || echo >${top}/${path}`,
     )
     assert.match(output, new RegExp(`${outcome}, because it may not change /\\S+/${path},`))
+    const remedy = `${advice} SWIMBENCH_WRITABLE=/\\S+/${opened}`
     assert.match(output, new RegExp(`${remedy}\n.*unchanged`, 's'))
   })
 }
