@@ -1,4 +1,5 @@
 /** Formats metric values and their changes for display. Every report that shows metrics uses these functions. */
+import { MARGINS } from '../judgement/margins.ts'
 import type { MetricComparison, Spread } from '../records/comparison.ts'
 import type { Quantity, SeriesOfMetric } from '../records/quantity.ts'
 import {
@@ -155,11 +156,20 @@ export function rangeClause(metric: MetricComparison, [low, high]: Interval): st
 export function boundClause(metric: MetricComparison, [low, high]: Interval): string {
   const farthest = Math.max(Math.abs(low), Math.abs(high))
   if (farthest <= metric.margin) return `${metric.title} is within ${amountText(metric, farthest)}`
-  const [sign, worst] = metric.better === 'lower' ? [1, high] : [-1, low]
+  const [sign, worst] = metric.better === 'lower' ? [1, metric.bound?.reached ?? high] : [-1, low]
   const denial = `${metric.title} is not ${directionWord(metric, sign)}`
   return sign * worst <= 0
     ? denial
-    : `${metric.title} is at most ${amountText(metric, worst)} ${directionWord(metric, sign)}`
+    : `${metric.title} is at most ${boundText(metric, worst)} ${directionWord(metric, sign)}`
+}
+
+/** Where a few microseconds are more than the usual share, they are what a bound is about. */
+export function boundText(metric: MetricComparison, change: number): string {
+  const { bound, baseLevel } = metric
+  const { share } = MARGINS.rttBound
+  const amount = amountText(metric, change)
+  const isOfAmount = bound && baseLevel && bound.limit > share && change > share
+  return isOfAmount ? `${formatDuration(change * baseLevel)} (${amount})` : amount
 }
 
 /** `±5 %`. */

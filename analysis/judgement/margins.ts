@@ -3,6 +3,8 @@
 export const MARGINS = {
   /** Timings, counts and other tools' samples, unless `--margin` sets another. */
   usual: 0.05,
+  /** What a ✓ rules out in RTT p50, whichever is more. With `--margin` or a gate, it rules out the margin. */
+  rttBound: { share: 0.1, amountS: 20e-6 },
   /** Beside instructions, CPU time and resident memory only guard against what Valgrind does not see. */
   rough: 0.25,
   /** A change in a timing that noise seldom explains. */

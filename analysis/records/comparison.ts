@@ -86,6 +86,12 @@ const compareOptions = readonlyObject({
   sequential: readonlyObject({ looks: z.array(z.number()).readonly() }).optional(),
   /** Primary metrics that affect the verdict if they changed, but do not have to be shown equivalent. */
   bounded: z.array(metricId).readonly().optional(),
+  /** Set if a ✓ need only rule out this `share` of RTT p50, or 20 µs. `alpha` is one-sided, and `blockS` the time that a block took. */
+  bound: readonlyObject({
+    share: z.number(),
+    alpha: z.number(),
+    blockS: z.number().optional(),
+  }).optional(),
 })
 
 const spread = readonlyObject({
@@ -155,6 +161,13 @@ const metricComparison = readonlyObject({
   scale: z.enum(['ratio', 'difference']),
   /** The smallest change that matters, on that scale. On `ratio`, m means the factors 1 + m and 1 ÷ (1 + m). */
   margin: z.number(),
+  /** The slowdown that a ✓ must rule out, if that is not the margin, and the one that is ruled out. Both are on that scale. */
+  bound: readonlyObject({
+    limit: z.number(),
+    reached: z.number(),
+    /** The blocks with which a new measurement would probably reach the limit. */
+    blocksNeeded: z.number(),
+  }).optional(),
   /** Per-side summaries. In a paired design, the change is not derived from these medians. */
   base: spread,
   candidate: spread,

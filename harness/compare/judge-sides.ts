@@ -259,13 +259,13 @@ function recordsOf({ stored }: ComparedSide): RunRecord[] {
 
 async function compareOptionsFor(
   sides: ComparedSides,
-  { margin, normalizeBy, seed, resultsDir, ...requested }: JudgeOptions,
+  { margin, bound, normalizeBy, seed, resultsDir, ...requested }: JudgeOptions,
 ): Promise<CompareOptions> {
   const { metrics, plannedBlocks, design } = sides
   const primary = requested.primary ?? sides.primary ?? primaryOf(sides)
   // An A/A test measures the noise floor, so the stored floor does not limit its margin.
   const noise = sides.isSelf ? undefined : await readNoiseFloor(resultsDir, sides.base.side)
-  const designOverrides = sides.plan && designOptions(sides.plan, requested.primary)
+  const designOverrides = sides.plan && designOptions(sides.plan, requested.primary, bound)
   const unboundedMetrics = primary.filter((id) => !designOverrides?.bounded?.includes(id))
   const noiseFloor = noiseOf(noise, unboundedMetrics)
   const bounded = [...boundedPercentiles(metrics ?? [], primary), ...(sides.incidental ?? [])]

@@ -1,13 +1,18 @@
 /** The stages of a timed comparison, in their order. Each stores its runs in the plan's folder, and makes only those that are missing. */
 import { rttChangeS } from '../../analysis/compare/changes/rtt-cause.ts'
 import { needsTracing } from '../../analysis/compare/judgement/counted-stage.ts'
+import type { Decided } from '../../analysis/compare/judgement/decide-comparison.ts'
+import { rowsOf } from '../../analysis/compare/judgement/rows.ts'
 import { interimText } from '../../analysis/compare/report/comparison-verdict.ts'
 import type { StageName } from '../../analysis/compare/sections/checks.ts'
+import { STEADY_DESIGN } from '../../analysis/compare/sections/plain-regressions.ts'
 import { outweighsMedian } from '../../analysis/compare/tail/tail-row.ts'
 import { costMetricNamed } from '../../analysis/cost/metrics/cost-metrics.ts'
 import { isCandidateBroken } from '../../analysis/judgement/failures/failed-runs.ts'
+import { isChange } from '../../analysis/judgement/rule.ts'
 import type { Explanation } from '../../analysis/records/explanation.ts'
 import { withinDeadline } from '../measurements/experiment/deadline.ts'
+import type { MeasuredBlocks } from './blocks/block-set.ts'
 import { hadConflict, isComplete } from './blocks/block-set.ts'
 import type { Sides } from './blocks/block-trials.ts'
 import { type Measured, measureBlocks } from './blocks/measure-blocks.ts'
@@ -19,10 +24,11 @@ import { judgeComparison } from './judge-sides.ts'
 import type { Plan, PlanWithDeadline } from './plan.ts'
 import { settleReports } from './settle-reports.ts'
 import type { ComparedSides } from './sides.ts'
+import { measuredSides } from './sides.ts'
 import { interruptedSides, type LocatedSides, locatedSides } from './staged-sides.ts'
 import { laterStagesMs, measureLaterStages, toExplain } from './stages.ts'
 import { explainingMs, explainSides } from './traced-trials/explain-sides.ts'
-import { Tracing } from './traced-trials/tracing.ts'
+import { Standby } from './traced-trials/standby.ts'
 
 type Pairings = Partial<Record<StageName, Pairing>>
 
@@ -30,22 +36,22 @@ export async function measureStages(plan: Plan, built: BuiltSides): Promise<Loca
   await settleReports(built, plan)
   const counts = await countFirst(plan, built)
   const picture = counts.state === 'counted' ? counts.picture : undefined
-  const { question, runOptions, observer } = plan
+  const { question, runOptions } = plan
   // Counts or later stages may make the tracing needless. The tools see only idle clusters of real members.
   const isTracedFirst =
     plan.explains &&
     counts.state !== 'counted' &&
     question.kind !== 'all' &&
     !(runOptions.updates || runOptions.peers || runOptions.weather)
-  using tracing = isTracedFirst ? new Tracing(built, (text) => observer.note(text)) : undefined
-  const blocks = await time(plan, built, counts, tracing)
+  await using standby = isTracedFirst ? new Standby(plan) : undefined
+  const blocks = await time(plan, built, counts, standby)
   if (!blocks?.blocks.length) return { ...(await interruptedSides(plan, built)), picture }
 
   const isSerial = plan.isSerial || hadConflict(blocks)
   const rest = { ...plan, isSerial, deadline: blocks.deadline }
   const pairings = await measureSections(rest, blocks)
   const located = await locatedSides(blocks)
-  const explanation = await trace(rest, located.sides, blocks, pairings)
+  const explanation = await trace(rest, located.sides, blocks, pairings, standby)
   return { ...located, explanation: explanation ?? located.explanation, picture }
 }
 
@@ -54,13 +60,32 @@ async function time(
   plan: Plan,
   built: BuiltSides,
   { state }: FirstCounts,
-  tracing: Tracing | undefined,
+  bystander: Standby | undefined,
 ): Promise<Measured | undefined> {
   const { question, explains, signal } = plan
   const laterMs = (sides: Sides): number =>
     (question.kind === 'all' ? laterStagesMs(sides, question.budgetMs) : 0) +
     (explains ? explainingMs(sides, plan) : 0)
-  const turn = { kind: 'first', laterMs, tracing, lacksValgrind: state === 'no-valgrind' } as const
+  const answerOf = async (measured: MeasuredBlocks): Promise<Decided> => {
+    const { sides } = await locatedSides(measured)
+    const options = { ...plan.runOptions, ...plan.criteria, seed: plan.seed }
+    // The steady runs of `--all` go on for as long as those of the plain command would.
+    const plain = {
+      ...measuredSides(measured),
+      plan: {
+        ...measured,
+        sequential: { ...STEADY_DESIGN, looks: STEADY_DESIGN.sequential?.looks ?? [] },
+      },
+    }
+    return await judgeComparison(sides.all ? plain : sides, options)
+  }
+  const turn = {
+    kind: 'first',
+    laterMs,
+    bystander,
+    answerOf,
+    lacksValgrind: state === 'no-valgrind',
+  } as const
   if (signal.aborted) return undefined
   return await measureBlocks(plan, built, turn).catch((error: unknown) => {
     if (state === 'counted' && signal.aborted) return undefined
@@ -87,6 +112,7 @@ async function trace(
   sides: ComparedSides,
   blocks: Measured,
   pairings: Pairings,
+  standby: Standby | undefined,
 ): Promise<Explanation | undefined> {
   const { runOptions, criteria, seed } = plan
   if (!plan.explains || blocks.outcome !== 'complete' || blocks.abandoned) return undefined
@@ -110,7 +136,10 @@ async function trace(
     folder: blocks.folder,
     tail,
     delayS: delayS && delayS > 0 ? delayS : undefined,
-    skipsSmallHeaps: hasSlowRow || comparison.verdict === 'regression',
+    standby,
+    isUnchanged:
+      criteria.bound !== undefined && !rowsOf(comparison).some(({ verdict }) => isChange(verdict)),
+    ignoresGrowth: hasSlowRow || comparison.verdict === 'regression',
     interim: interimText({ comparison, ruling }),
   }
   return await explainSides(request, plan)

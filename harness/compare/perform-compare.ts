@@ -1,6 +1,7 @@
 /** `compare`: its options, and the function that gives a verdict on two sides, or a sweep over more. */
 
 import { randomInt } from 'node:crypto'
+import { MARGINS } from '../../analysis/judgement/margins.ts'
 import { needs } from '../../analysis/metrics/catalogue.ts'
 import type { Comparison } from '../../analysis/records/comparison.ts'
 import { readCommit } from '../machine/commit.ts'
@@ -92,7 +93,7 @@ export const compareOptions = {
   }),
   budget: duration('Stop at the first verdict, or after this much measuring.', {
     description:
-      'The default in the steady scenario is 4m, or 10 blocks if they take longer. Builds and the explanation are not counted, but the announced deadline covers the explanation.',
+      'Without it, the steady scenario ends after two rounds unless something hints at a change. With --margin or --fail-on the default is 4m, or 10 blocks if they take longer. Builds and the explanation are not counted, but the announced deadline covers the explanation.',
   }),
   primary: text(
     'One to three metrics that determine the verdict (default: rtt.p50,rtt.p99; detection times if members crash; update latency and CPU time with --updates).',
@@ -187,7 +188,7 @@ export async function performCompare(
   const request: Request = {
     ...sidesFrom(sides, given),
     ...workload,
-    criteria: criteriaOf(given),
+    criteria: { ...criteriaOf(given), bound: boundOf(given, sides, workload, failOn) },
     by: given.by,
     isSerial: given.serial === true,
     isParticular: Object.keys(given).some(affectsMeasurement),
@@ -329,6 +330,19 @@ function limitOf({ blocks, budget }: GivenOptions, ms?: number): Timing['limit']
 
 function criteriaOf(given: GivenOptions): Request['criteria'] {
   return { margin: given.margin, primary: primaryOf(given), normalizeBy: given.normalize }
+}
+
+/** Nobody waits for a gate, and an inconclusive answer passes it, so it has to rule out the margin. An A/A test measures the noise. */
+function boundOf(
+  { margin, aa, updates, peers }: GivenOptions,
+  [base, candidate]: readonly string[],
+  { question, sizing }: Workload,
+  gates: readonly string[],
+): number | undefined {
+  const isSelf = aa || (base !== undefined && base === candidate)
+  const isIdle = sizing !== undefined && question.kind !== 'all' && !updates && !peers
+  const isStrict = margin !== undefined || gates.length > 0 || isSelf
+  return isIdle && !isStrict ? MARGINS.rttBound.share : undefined
 }
 
 function primaryOf({ primary }: GivenOptions): string[] | undefined {

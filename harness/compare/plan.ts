@@ -43,6 +43,8 @@ export type Timing = {
 
 export type Criteria = {
   readonly margin: number
+  /** The share of RTT p50 that a ✓ must rule out. Undefined if that is the margin. */
+  readonly bound: number | undefined
   /** The metrics that decide the verdict; undefined for the scenario's defaults. */
   readonly primary: readonly string[] | undefined
   readonly normalizeBy: CompareOptions['normalizeBy']
@@ -97,9 +99,11 @@ export const DEFAULT_BLOCKS = 10
 export const ALL_BUDGET_MS = 180_000
 export const STEADY_SHARE = 0.45
 
-export function criteriaFrom(given: GivenCriteria = {}, stored: GivenCriteria = {}): Criteria {
+/** Stored blocks keep the margin as their bound if they were measured for that. */
+export function criteriaFrom(given: GivenCriteria = {}, stored: GivenCriteria = given): Criteria {
   return {
     margin: given.margin ?? stored.margin ?? MARGINS.usual,
+    bound: given.bound && stored.bound,
     primary: given.primary ?? stored.primary,
     normalizeBy: given.normalizeBy ?? stored.normalizeBy ?? 'none',
   }

@@ -6,7 +6,7 @@ import { waitFor } from './wait.ts'
 const POLL_MS = 50
 
 /** The threads that run or wait for a CPU at this moment, including the caller. 0 without /proc. */
-function runnableThreads(): number {
+export function runnableThreads(): number {
   return Number(/(\d+)\//.exec(readText('/proc/loadavg'))?.[1] ?? 0)
 }
 

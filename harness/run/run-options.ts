@@ -252,12 +252,8 @@ export type OpenWindow = {
 
 export interface RunObserver {
   started?(members: StartedMembers): void
-  /** The window of a run of processes has opened. */
-  opened?(window: OpenWindow): void
-  /** That window lasts until this resolves, and not for `durationMs`. */
+  /** The window of a run of processes lasts until this resolves, and not for `durationMs`. */
   timing?(window: OpenWindow): Promise<void>
-  /** The members of a complete run go on until this resolves. Of what they do meanwhile, only an exit is recorded. */
-  hold?(window: OpenWindow): Promise<void>
   /** The probes of the measurement window that were answered directly. */
   probed?(probes: readonly AnsweredProbe[]): void
   progress(progress: RunProgress): void

@@ -25,6 +25,7 @@ import type {
 } from '../../records/comparison.ts'
 import { plainQuantity, type Quantity } from '../../records/quantity.ts'
 import { benjaminiHochberg, holm } from '../../statistics/multiplicity.ts'
+import { boundOf } from './bound.ts'
 import { ALPHA, effectOf, type MetricEffect } from './compare-metric.ts'
 import { comparisonWarnings } from './comparison-warnings.ts'
 import { judge, type MetricEstimate, type TestedMetric } from './judge.ts'
@@ -170,7 +171,8 @@ function testEffect(
     q: role === 'exploratory' ? p : null,
     blocks,
   }
-  return { estimate, judgement }
+  const bound = boundOf(estimate, options)
+  return { estimate: { ...estimate, ...(bound && { bound }) }, judgement }
 }
 
 function missingValuesReason(baseRuns: number, candidateRuns: number): string {

@@ -19,12 +19,20 @@ export function reachesMargin({ scale, change, margin }: MetricComparison | Row)
   return change !== null && Math.abs(onScale(change)) >= onScale(margin)
 }
 
-/** Whether the interval rules out a change for the worse of the size of the margin. */
+/** Whether the interval rules out a change for the worse of the size of the margin, or of the bound. */
 export function isNotWorse(metric: MetricComparison): boolean {
   const { base, candidate, blocks = [], series } = metric
   if (series?.isDirectionUnknown) return false
   const runs = blocks.length || Math.min(base.runs, candidate.runs)
-  return runs >= BLOCKS_MIN && worseningsOf(metric)?.every((end) => end <= 1) === true
+  if (runs < BLOCKS_MIN) return false
+  return isWithinBound(metric) || worseningsOf(metric)?.every((end) => end <= 1) === true
+}
+
+/** A slowdown that only lacks its confirmation gets no ✓, however few microseconds it is. */
+function isWithinBound(metric: MetricComparison): boolean {
+  const { bound } = metric
+  const isProbablyWorse = leaningOf(metric) === 'worse' && reachesMargin(metric)
+  return bound !== undefined && bound.reached <= bound.limit && !isProbablyWorse
 }
 
 /** The direction in which the whole interval lies beyond the margin, if it does. */

@@ -10,6 +10,7 @@ import { seededRandom } from '../../statistics/seeded-random.ts'
 import { studentTQuantile } from '../../statistics/student-t.ts'
 import { weightedMean } from '../../statistics/weighted-mean.ts'
 import { ALPHA } from './compare-metric.ts'
+import { BLOCKS_MIN } from './judge.ts'
 
 export type SequentialDesign = {
   /** The block counts at which the comparison is evaluated. The last is the maximum number of blocks. */
@@ -60,7 +61,23 @@ export function sequentialDesign(
     at = step * Math.ceil((at * growth) / step)
   )
     looks.push(at)
-  looks.push(blocksMax)
+  return designOf([...looks, blocksMax])
+}
+
+/** A design with a look after every round, from the fewest blocks that give a verdict. Each look then has a lower level. */
+export function everyRoundDesign(
+  blocksMax: number,
+  blocksAtOnce = 1,
+  firstRound = blocksAtOnce,
+): SequentialDesign {
+  const looks: number[] = []
+  const step = Math.max(2, blocksAtOnce)
+  const first = firstRound + blocksAtOnce * Math.ceil((BLOCKS_MIN - firstRound) / blocksAtOnce)
+  for (let at = Math.max(first, firstRound); at < blocksMax; at += step) looks.push(at)
+  return designOf([...looks, blocksMax])
+}
+
+function designOf(looks: readonly number[]): SequentialDesign {
   return { looks, alpha: looks.length === 1 ? ALPHA : levelFor(looks) }
 }
 

@@ -9,7 +9,7 @@ import {
 import { reachingCommand } from '../../cost/report/reaching-command.ts'
 import { presentOf } from '../../documents/document.ts'
 import { formatPercent, plural } from '../../formatting/format.ts'
-import { boundClause, changeClause, marginText } from '../../formatting/metric-text.ts'
+import { boundClause, boundText, changeClause, marginText } from '../../formatting/metric-text.ts'
 import { candidateExitsAtStart, failureSentences } from '../../judgement/failures/failed-runs.ts'
 import type { Answer, Comparison, MetricComparison } from '../../records/comparison.ts'
 import { TAIL_METRIC } from '../../records/tail.ts'
@@ -19,7 +19,9 @@ import { hasOneProgram, isCostAlone } from '../judgement/comparison.ts'
 import { CPU_METRIC, CPU_WORDING, type RankedRow, rowsOf, sizeOf } from '../judgement/rows.ts'
 import { looksWorse, rulesOutRegression } from '../judgement/timing-rules.ts'
 import { standIn, UNTIMED } from '../judgement/without-rtt.ts'
+import { hintsAtChange } from '../metrics/bound.ts'
 import { countsForVerdict } from '../metrics/compare-sides.ts'
+import { BLOCKS_MIN } from '../metrics/judge.ts'
 import { isNotWorse } from '../metrics/leaning.ts'
 import { hasFewRuns, runsNeeded } from '../metrics/series-rules.ts'
 import { caveatsOf } from './caveats.ts'
@@ -212,7 +214,9 @@ function unjudgedTail({ options: { bounded = [] }, metrics }: Comparison): strin
 
 /** Timing ends once a regression is ruled out, or with its budget, which may leave a gain open. */
 function possibleGains(comparison: Comparison): string[] {
-  if (comparison.options.sequential === undefined) return []
+  const { sequential, bound } = comparison.options
+  // A short measurement nearly always leaves a gain open, and the table has its interval.
+  if (sequential === undefined || bound !== undefined) return []
   return decisiveMetrics(comparison).flatMap(({ interval, margin, better, scale }) => {
     const gain = -(interval?.[0] ?? 0)
     const isOpen = better === 'lower' && scale === 'ratio' && gain > margin
@@ -277,12 +281,28 @@ function openTimings(comparison: Comparison): Statement {
   const isExplained = flaws.some(({ isUnmeasured }) => isUnmeasured)
   const stated = decisive.filter(({ change }) => change !== null || !isExplained)
   const open = stated.filter(({ verdict }) => verdict === 'inconclusive')
+  const unreached = open.length === 1 && open[0] && unreachedBound(open[0], comparison)
+  if (unreached) return unreached
   const clauses = (open.length > 0 ? open : stated).map((metric) =>
     metric.verdict === 'inconclusive' && metric.interval && isNotWorse(metric)
       ? boundClause(metric, metric.interval)
       : changeClause(metric),
   )
   return { result: clauses.join(', and '), nextStep: stepToDecide(open, comparison), details: [] }
+}
+
+/** Says how far a metric is from its bound, unless it hints at a change. */
+function unreachedBound(metric: MetricComparison, { options }: Comparison): Statement | undefined {
+  const { title, bound } = metric
+  const { blockS } = options.bound ?? {}
+  if (!bound || !blockS || bound.reached <= bound.limit || hintsAtChange(metric)) return undefined
+  const [reached, limit] = [bound.reached, bound.limit].map((one) => boundText(metric, one))
+  const blocks = Math.max(bound.blocksNeeded, 2 * metric.blocks.length, BLOCKS_MIN)
+  return {
+    result: `${title} shows no change, but may be up to ${reached} slower, and a ✓ must rule out ${limit}`,
+    nextStep: `--budget ${Math.ceil((blocks * blockS) / 60)}m should decide`,
+    details: [],
+  }
 }
 
 function shortfallClause({ metrics, cost }: Comparison, reason: string): string {

@@ -9,13 +9,22 @@ import { waitFor } from '../../machine/wait.ts'
 import { SIDES } from '../../measurements/side-names.ts'
 import type { StartedMembers } from '../../run/run-options.ts'
 import { blocksAtOnceFor, type Load, ROUND_SIZES } from './capacity.ts'
-import type { Pairing } from './round.ts'
+import type { Bystander, Pairing } from './round.ts'
 
 type Admission = {
   /** Takes a cluster whose members listen, or nothing when a run has ended. */
   watch(members?: StartedMembers): void
   admits(trial: { readonly block: number }): Promise<boolean>
-  readonly admitted: Promise<number>
+  readonly admitted: Promise<Admitted>
+}
+
+/** `isStarved`: other work fills the machine, so the members may need more CPU time than they got. */
+type Admitted = { readonly blocks: number; readonly isStarved: boolean }
+
+export type Listeners = {
+  /** Called when it is known how many blocks the round has. */
+  readonly announce?: ((pairing: Pairing, blocks: number) => void) | undefined
+  readonly bystander?: Bystander | undefined
 }
 
 /** More blocks than the first look needs pay only if each has few probes, and if they start within half of a run. */
@@ -33,24 +42,33 @@ type StartLoad = Load & { readonly startCpuS: number; readonly machineShare: num
 export function admitting(
   pairing: Pairing,
   blocksMax: number,
-  announce: ((pairing: Pairing, blocks: number) => void) | undefined,
+  { announce, bystander }: Listeners,
   signal: AbortSignal,
 ): Admission {
   const clusters: StartedMembers[] = []
   const listening = Promise.withResolvers<readonly StartedMembers[]>()
   const wanted = Math.min(blocksMax, FIRST_LOOK)
   const isLight = (load: Load): boolean => blocksAtOnceFor(pairing, load) >= wanted
-  const admit = async (): Promise<number> => {
+  let bystanding: Promise<void> | undefined
+  const admit = async (): Promise<Admitted> => {
     const first = blocksMax > 1 ? await listening.promise : undefined
     const load = first && (await watchLoad(first, isLight, signal))
     const blocks = load ? Math.min(blocksMax, firstBlocksFor(pairing, load)) : 1
     announce?.(pairing, blocks)
-    return blocks
+    const hasRoom = load && blocksAtOnceFor(pairing, load) >= LARGE_CHANGE.blocks
+    if (hasRoom && blocks > 1) bystanding = bystander?.start(pairing)
+    return { blocks, isStarved: load !== undefined && isStarved(pairing, load) }
   }
   const admitted = admit()
   return {
     admitted,
-    admits: async ({ block }) => block === 1 || block <= (await admitted),
+    async admits({ block }) {
+      if (block === 1) return true
+      const { blocks } = await admitted
+      // No cluster may start while others are timed, and the window waits for the last block.
+      if (block === blocks) await bystanding
+      return block <= blocks
+    },
     watch(members) {
       if (members === undefined) listening.resolve([])
       else if (clusters.push(members) === SIDES.length) listening.resolve([...clusters])
@@ -58,13 +76,17 @@ export function admitting(
   }
 }
 
+function isStarved({ runOptions }: Pairing, { machineShare }: StartLoad): boolean {
+  return !runOptions.shield && machineShare > FULL_MACHINE_SHARE
+}
+
 function firstBlocksFor(pairing: Pairing, load: StartLoad): number {
   const programs = Object.values(pairing.builds).map(({ program }) => program)
   const startS = (ROUND_SIZES[0] * load.startCpuS) / availableParallelism()
   const isCheap =
     load.packetsPerS < BEYOND_FIRST_LOOK.packetsPerS && startS < BEYOND_FIRST_LOOK.startS
-  const isStarved = !pairing.runOptions.shield && load.machineShare > FULL_MACHINE_SHARE
-  const wanted = isStarved ? LARGE_CHANGE.blocks : isCheap ? ROUND_SIZES[0] : FIRST_LOOK
+  const usual = isCheap ? ROUND_SIZES[0] : FIRST_LOOK
+  const wanted = isStarved(pairing, load) ? LARGE_CHANGE.blocks : usual
   const blocks = Math.min(blocksAtOnceFor(pairing, load), wanted)
   if (programs.every(({ isOurs, isBuiltIn }) => isOurs || isBuiltIn)) return blocks
   // Later rounds may overlap once the members have calmed down. A second block shows whether a side's clusters can share a checkout.

@@ -86,6 +86,8 @@ const blockSet = z.object({
   criteria: z
     .object({
       margin: z.number().positive(),
+      /** The share of RTT p50 that a ✓ must rule out, if that is not the margin. */
+      bound: z.number().positive().optional(),
       primary: z.array(z.string()).readonly().optional(),
       normalizeBy: z.enum(['none', 'bare-rtt']),
       /** Set if the blocks are a stage of `compare --all`. */
@@ -116,6 +118,8 @@ const blockSet = z.object({
       budgetMs: z.number().positive().optional(),
     })
     .optional(),
+  /** The time of the last round, divided by its blocks. */
+  blockMs: z.number().optional(),
   /** The most blocks that measure at the same time. Default: 1. */
   blocksAtOnce: z.number().int().positive().optional(),
   /**
@@ -172,6 +176,15 @@ export function hadConflict({ warmUps = [] }: Pick<BlockSet, 'warmUps'>): boolea
 
 export function mayStopEarly(sequential: BlockSet['sequential']): boolean {
   return sequential?.alpha !== undefined || (sequential?.looks.length ?? 0) > 1
+}
+
+/** Whether the measurement ends after two rounds, unless something hints at a change. */
+export function isShort({
+  criteria,
+  sequential,
+}: Partial<Pick<BlockSet, 'criteria' | 'sequential'>>): boolean {
+  const isLeftToUs = sequential?.alpha !== undefined && sequential.budgetMs === undefined
+  return isLeftToUs && criteria?.bound !== undefined && criteria.primary === undefined
 }
 
 export const holdsBlocks = holding(BLOCKS_FILE)

@@ -17,7 +17,7 @@ import { SIDES } from '../../measurements/side-names.ts'
 import { writeStored } from '../../store/json-files.ts'
 import { BLOCKS_FILE } from '../../store/recorded-folders.ts'
 import { runFolders } from '../../store/store.ts'
-import { admitting } from './admission.ts'
+import { admitting, type Listeners } from './admission.ts'
 import type { WarmUpRun } from './block-set.ts'
 import { blocksAtOnceFor, isOverloaded, loadOf, ROUND_SIZES } from './capacity.ts'
 import { levelCaches } from './level-caches.ts'
@@ -37,24 +37,23 @@ import {
 const SHIELDED_CORES_MAX = 0.9
 
 /** `blocksMax` is the most blocks that the round may have. */
-export type FirstRoundRequest = Fitting & {
-  readonly blocksMax: number
-  readonly footprint?: RunFootprint | undefined
-  /** Whether a verdict may end the measurement before its planned blocks. */
-  readonly mayStop: boolean
-  /** Called when it is known how many blocks the round has. */
-  readonly announce?: (pairing: Pairing, blocks: number) => void
-}
+export type FirstRoundRequest = Fitting &
+  Listeners & {
+    readonly blocksMax: number
+    readonly footprint?: RunFootprint | undefined
+    /** Whether a verdict may end the measurement before its planned blocks. */
+    readonly mayStop: boolean
+  }
 
 /** `pairing` has the options of the round that was kept, and of all later ones. */
 export type FirstRound = MeasuredRound & { readonly pairing: Pairing }
 
 /** `attempts` includes those that were repeated. */
-type Try = Tried & { readonly attempts: WarmUpRun[] }
+type Try = Tried & { readonly attempts: WarmUpRun[]; readonly isStarved: boolean }
 
 /**
- * Updates `set` with the options and the size of later rounds, but does not add the round's blocks. An interrupted round has none,
- * because it may still have been set aside. A resumed measurement then begins again.
+ * Updates `set` with the options and the size of later rounds, but does not add the round's blocks. An interrupted round has none
+ * if it would have been set aside. A resumed measurement then begins again.
  */
 export async function measureFirstRound(
   draft: Pairing,
@@ -71,19 +70,20 @@ export async function measureFirstRound(
   for (let isSuspected = false; ;) {
     const tried = await tryRound(draft, choice, request, context)
     const { pairing, round, attempts } = tried
-    if (context.signal.aborted) return { ...round, blocks: [], pairing: draft }
+    const next = refit(tried)
+    if (context.signal.aborted && (next || round.blocks.length === 0))
+      return { ...round, blocks: [], pairing: draft }
     const hasFailed = round.blocks.flat().some(({ rejected }) => rejected.some(isFailedRun))
     if (isSuspected && !hasFailed) {
       suspects = suspects.map((run) => ({ ...run, isConflict: true }))
       const remedy = pairing.runOptions.isDuet ? 'one block runs at a time' : 'they take turns'
       context.observer.note(`The clusters failed when they ran at once, so ${remedy}.`)
     }
-    const next = refit(tried)
     if (next === undefined) {
       if (suspects.length > 0) set.warmUps = suspects
       return kept(tried, request, hasFailed)
     }
-    pairing.tracing?.forget()
+    await request.bystander?.dismiss()
     await setAside(pairing, hasFailed)
     if (hasFailed) suspects.push(...attempts)
     context.observer.note(next.reason ?? 'Trying again with fewer clusters at once.')
@@ -107,9 +107,9 @@ function firstChoice(draft: Pairing, { sizing, footprint }: FirstRoundRequest): 
   }
 }
 
-/** After a failure, which a neighbour may have caused, later rounds are no larger. */
-function kept(tried: Tried, { metrics }: Fitting, hasFailed: boolean): FirstRound {
-  const { choice, pairing, round, load } = tried
+/** After a failure, which a neighbour may have caused, and on a full machine, later rounds are no larger. */
+function kept(tried: Try, { metrics }: Fitting, hasFailed: boolean): FirstRound {
+  const { choice, pairing, round, load, isStarved } = tried
   const { set } = pairing
   // Rare probes have made the window longer, and the budget must allow for that.
   const durationMs = Math.max(
@@ -119,7 +119,7 @@ function kept(tried: Tried, { metrics }: Fitting, hasFailed: boolean): FirstRoun
   const runOptions = { ...pairing.runOptions, durationMs }
   const blocks = Math.min(
     choice.blocksMax,
-    Math.max(hasFailed ? 1 : FIRST_LOOK, round.blocks.length),
+    Math.max(hasFailed || isStarved ? 1 : FIRST_LOOK, round.blocks.length),
     load && mayOverlap(runOptions, metrics) ? blocksAtOnceFor(pairing, load) : 1,
   )
   if (blocks > 1) set.blocksAtOnce = blocks
@@ -133,7 +133,7 @@ async function tryRound(
   request: FirstRoundRequest,
   context: Context,
 ): Promise<Try> {
-  const { metrics, mayStop, announce } = request
+  const { metrics, mayStop } = request
   await using resources = new AsyncDisposableStack()
   // A caller's own executor starts no processes, so nothing refuses their priority and they have no load to watch.
   const isReal = context.executor === undefined
@@ -144,7 +144,7 @@ async function tryRound(
   const pairing = { ...draft, runOptions }
   const overlaps = isReal && mayOverlap(runOptions, metrics)
   const to = overlaps ? Math.min(choice.blocksMax, request.blocksMax) : 1
-  const { watch, admits, admitted } = admitting(pairing, to, announce, context.signal)
+  const { watch, admits, admitted } = admitting(pairing, to, request, context.signal)
   const attempts: WarmUpRun[] = []
   const attempted: Round['attempted'] = (ofBlock) => {
     for (const { trial, record } of ofBlock) {
@@ -166,9 +166,9 @@ async function tryRound(
   )
   // After an early interruption, no run has begun or ended.
   watch()
-  await admitted
+  const { blocks, isStarved } = await admitted
   const load = loadOf(recordsOf(round))
-  return { choice, pairing, round, load, attempts }
+  return { choice, pairing, round, load, attempts, admitted: blocks, isStarved }
 }
 
 /** Removes the runs that the folder has so far. With `keepsOutput`, what their members printed stays. */

@@ -1,25 +1,25 @@
-/** Judges the finished blocks at a planned look: can further blocks still change the answer? */
-import { settle } from '../../../analysis/compare/judgement/comparison.ts'
-import { extraRowsOf } from '../../../analysis/compare/judgement/extra-rows.ts'
-import {
-  hintsAtRegression,
-  looksWorse,
-  rulesOutRegression,
-} from '../../../analysis/compare/judgement/timing-rules.ts'
-import { changedByMuch, compareSides } from '../../../analysis/compare/metrics/compare-sides.ts'
+/** Reads the answer of the finished blocks: can further blocks still change it? */
+import { type Settled, settle } from '../../../analysis/compare/judgement/comparison.ts'
+import type { Decided } from '../../../analysis/compare/judgement/decide-comparison.ts'
+import { hintsAtRegression, looksWorse } from '../../../analysis/compare/judgement/timing-rules.ts'
+import { hintsAtChange } from '../../../analysis/compare/metrics/bound.ts'
+import { changedByMuch, countsForVerdict } from '../../../analysis/compare/metrics/compare-sides.ts'
 import { isNoisy } from '../../../analysis/compare/metrics/confirmation.ts'
+import { isNotWorse } from '../../../analysis/compare/metrics/leaning.ts'
+import { caveatsOf } from '../../../analysis/compare/report/caveats.ts'
 import { mayHideRise } from '../../../analysis/compare/tail/judge-tail.ts'
-import { tailPairs } from '../../../analysis/compare/tail/slow-shares.ts'
+import { type PairedRuns, tailPairs } from '../../../analysis/compare/tail/slow-shares.ts'
 import type { FailureCounts } from '../../../analysis/judgement/failures/failed-runs.ts'
 import { heldExchange } from '../../../analysis/judgement/findings/held-exchange.ts'
-import type { CompareOptions, Comparison, Side } from '../../../analysis/records/comparison.ts'
-import type { SideName } from '../../measurements/side-names.ts'
-import { comparedRuns, type MeasuredBlock, runsOf } from './block-set.ts'
+import { worstOf } from '../../../analysis/judgement/rule.ts'
+import type { Comparison, MetricComparison, Verdict } from '../../../analysis/records/comparison.ts'
 
 const TAIL_METRICS = ['rtt.p95', 'rtt.p99', 'rtt.mean']
 
-type Look = {
+export type Look = {
   readonly timings: Comparison
+  /** The verdict on the primary metrics that both sides have, whatever else stands in the way of a ✓. */
+  readonly verdict: Verdict
   /** The candidate loses replies or sends another type, so no RTT can earn it a ✓. */
   readonly hasBrokenExchange: boolean
   /** A row has regressed, and needs no later round to confirm it. */
@@ -27,46 +27,60 @@ type Look = {
   /** A row looks worse, or has a regression that a later round must confirm. */
   readonly hasSuspicion: boolean
   readonly suspectsMoreThanMedian: boolean
+  /** A metric that must be shown no worse may have changed, in either direction. */
+  readonly hasHint: boolean
+  /** Nothing but the width of an interval stands in the way of a ✓. */
+  readonly mayPass: boolean
 }
 
-export function lookAt(complete: readonly MeasuredBlock[], options: CompareOptions): Look {
-  const sideOf = (label: SideName): Side => ({
-    label,
-    runs: runsOf(complete, label).map(({ values }) => values),
-  })
-  const timings = compareSides(sideOf('base'), sideOf('candidate'), options, {})
-  const extraRows = extraRowsOf(comparedRuns(complete), options)
+/** `runs` are those of the complete blocks. */
+export function lookAt({ comparison: timings, ruling }: Decided, runs: PairedRuns): Look {
+  const { options, extraRows = [] } = timings
   const regressed = timings.metrics.filter(({ verdict }) => verdict === 'regression')
   const isWorse = regressed.length > 0 || extraRows.some(({ verdict }) => verdict === 'regression')
   const [firstLook, nextLook] = options.sequential?.looks ?? []
-  const isFirstRound = complete.length <= (firstLook ?? 0) && nextLook !== undefined
+  const isFirstRound = runs.base.length <= (firstLook ?? 0) && nextLook !== undefined
   // A higher p99 gets its size and its cause from the row of slow probes, so it waits for that.
   const awaitsRow =
     extraRows.some(looksWorse) &&
     regressed.length > 0 &&
     regressed.every(({ metric }) => TAIL_METRICS.includes(metric))
-  const exchange = heldExchange(comparedRuns(complete))?.state
+  const exchange = heldExchange(runs)?.state
   const hasRegression = isFirstRound
     ? exchange === 'fewer' || regressed.some((one) => !isNoisy(one, options))
     : isWorse && !awaitsRow
   const hints = timings.metrics.filter((one) => one.role === 'primary' && hintsAtRegression(one))
-  const isTailOpen = !isWorse && mayHideRise(tailPairs(comparedRuns(complete)))
+  const isTailOpen = !isWorse && mayHideRise(tailPairs(runs))
   const hasExtraSuspect = isTailOpen || extraRows.some(looksWorse)
+  const decisive = decisiveIn(timings)
+  const needsEquivalence = ({ metric }: MetricComparison): boolean =>
+    !options.bounded?.includes(metric)
+  const hasHint = options.bound && decisive.filter(needsEquivalence).some(hintsAtChange)
+  const isOpen = ruling.answer === 'inconclusive' && !timings.rttPreventedBy
   return {
     timings,
+    verdict: worstOf(decisive.map(({ verdict }) => verdict)) ?? 'inconclusive',
+    hasHint: hasHint === true,
+    mayPass: ruling.mark === 'good' || (isOpen && caveatsOf(timings).length === 0),
     hasBrokenExchange: exchange === 'fewer' || exchange === 'other',
     hasRegression,
     hasSuspicion: (isWorse && !hasRegression) || hints.length > 0 || hasExtraSuspect,
     suspectsMoreThanMedian:
       hasExtraSuspect ||
       extraRows.some(({ verdict }) => verdict === 'regression') ||
-      [...regressed, ...hints].some(({ metric }) => metric !== 'rtt.p50'),
+      [...regressed, ...hints].some((one) => one.role !== 'primary' || !needsEquivalence(one)),
   }
 }
 
-/** Whether no primary metric is worse by its margin, although it may be open whether one is better. */
-export function rulesOutWorse({ timings, hasSuspicion }: Look): boolean {
-  return !hasSuspicion && rulesOutRegression(timings)
+/** More blocks will not decide a metric that swimbench failed to measure. */
+function decisiveIn({ metrics, options }: Comparison): MetricComparison[] {
+  return metrics.filter((one) => countsForVerdict(one, options) && one.change !== null)
+}
+
+/** Whether no primary metric is worse by its bound, although it may be open whether one is better. */
+export function rulesOutWorse({ timings, hasSuspicion, hasHint }: Look): boolean {
+  const decisive = decisiveIn(timings)
+  return !hasSuspicion && !hasHint && decisive.length > 0 && decisive.every(isNotWorse)
 }
 
 /** Whether a primary metric that is still open is nearer to a gain by its margin than to no change. */
@@ -92,11 +106,11 @@ export function mayDecideWith({ timings, hasSuspicion }: Look, blocks: number): 
  * a large and confirmed regression in another metric, such as CPU use, decides too, because no RTT could lift that ✗.
  */
 export function isDecided(look: Look, failures: FailureCounts): boolean {
-  const { timings, hasBrokenExchange, hasRegression, hasSuspicion } = look
+  const { timings, verdict, hasBrokenExchange, hasRegression, hasSuspicion } = look
   if (hasBrokenExchange) return true
-  const settled = settle(timings, { failures })
+  const settled = settle<Settled>({ verdict }, { failures })
   // More blocks cannot help once the failures have been attributed.
-  if (timings.verdict !== 'inconclusive' && settled.failures?.blamed) return true
+  if (verdict !== 'inconclusive' && settled.failures?.blamed) return true
   const isFarWorse =
     timings.options.bounded !== undefined &&
     timings.metrics.some((one) => one.verdict === 'regression' && changedByMuch(one))

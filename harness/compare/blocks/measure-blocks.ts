@@ -18,19 +18,26 @@ import { writeStored } from '../../store/json-files.ts'
 import { BLOCKS_FILE } from '../../store/recorded-folders.ts'
 import { type BuiltSides, checkContracts, isSelfComparison } from '../build-sides.ts'
 import { DEFAULT_BLOCKS, type LaterStage, type Plan } from '../plan.ts'
-import { type BlockSet, type MeasuredBlocks, mayStopEarly, readBlocks } from './block-set.ts'
+import {
+  type BlockSet,
+  isShort,
+  type MeasuredBlocks,
+  mayStopEarly,
+  readBlocks,
+} from './block-set.ts'
 import { blockTrials, type Sides } from './block-trials.ts'
 import { measureFirstRound } from './first-round.ts'
-import { type Pairing, recordsOf } from './round.ts'
-import { BlockRunner } from './run-blocks.ts'
+import { type Bystander, type Pairing, recordsOf } from './round.ts'
+import { BlockRunner, type RunnerOptions } from './run-blocks.ts'
 import { beforeSizing, keptFootprint, runsMsOf } from './sizing.ts'
-import { measuringMs, planWithin } from './stopping.ts'
+import { measuringMs, planWithin, type Spacing } from './stopping.ts'
 
 /** The place of these blocks among the stages of their command. */
 export type Turn =
   | {
       readonly kind: 'first'
-      readonly tracing?: Pairing['tracing']
+      readonly bystander?: Bystander | undefined
+      readonly answerOf: RunnerOptions['answerOf']
       /** The time that the command needs afterwards, such as for its untimed trials. Its deadline allows for that. */
       readonly laterMs: (sides: Sides) => number
       readonly lacksValgrind: boolean
@@ -62,6 +69,7 @@ export async function measureBlocks(plan: Plan, built: BuiltSides, turn: Turn): 
   const request = {
     blocksMax: isTimeLimited ? Number.POSITIVE_INFINITY : (sequential?.looks[0] ?? set.planned),
     announce,
+    bystander: turn.kind === 'first' ? turn.bystander : undefined,
     footprint: keptFootprint(draft),
     mayStop: isTimeLimited && mayStopEarly(sequential),
   }
@@ -70,7 +78,8 @@ export async function measureBlocks(plan: Plan, built: BuiltSides, turn: Turn): 
       ? await measureFirstRound(draft, { ...fitting, ...request }, plan)
       : undefined
   const pairing = first?.pairing ?? draft
-  const runner = new BlockRunner(pairing, plan, { fitting })
+  const answerOf = turn.kind === 'first' ? turn.answerOf : undefined
+  const runner = new BlockRunner(pairing, plan, { fitting, answerOf })
   const { blocksAtOnce = 1 } = set
   // The first round's pace, and not its result, settles how many blocks the budget allows.
   const firstRound = first ? recordsOf(first).length / SIDES.length : 0
@@ -78,14 +87,14 @@ export async function measureBlocks(plan: Plan, built: BuiltSides, turn: Turn): 
     const blockMs = runner.roundMs / blocksAtOnce
     Object.assign(
       set,
-      planWithin(sequential?.budgetMs, blockMs, isSelfComparison(draft), blocksAtOnce, firstRound),
+      planWithin(sequential?.budgetMs, blockMs, spacingOf(plan, draft), blocksAtOnce, firstRound),
     )
   }
   if (first) await runner.takeFirst(first, isTimeLimited && firstRound > 0 ? replan : undefined)
   else announce(pairing, blocksAtOnce)
   const { roundMs } = runner
   const deadline = deadlineFor(plan, turn, pairing, roundMs, builtAtMs)
-  if (deadline && runner.needsMore)
+  if (deadline && runner.needsMore && !isShort(set))
     observer.note(
       `A round takes about ${roughly(runner.lastRoundMs)}, and the command at most ${roughly(deadline.totalMs)} in all.`,
     )
@@ -124,8 +133,7 @@ async function openPairing(plan: Plan, built: BuiltSides, turn: Turn): Promise<P
   })
   await pinSides(plan, built)
   const tracesDir = join(runOptions.tracesDir, set.id)
-  const tracing = turn.kind === 'first' ? turn.tracing : undefined
-  return { id, set, folder, tracesDir, builds, runOptions, tracing }
+  return { id, set, folder, tracesDir, builds, runOptions }
 }
 
 function stageOf({ question }: Plan, turn: Turn): StageName | undefined {
@@ -203,19 +211,25 @@ function newDesign(plan: Plan, turn: Turn, sides: Sides): Omit<BlockSet, SideNam
 
 /** Scenarios with faults have long runs, and keep the default number of blocks unless the user sets a budget. */
 function looksOf(
-  { limit, sizing }: Plan,
+  plan: Plan,
   stage: StageName | undefined,
   sides: Sides,
 ): Pick<BlockSet, 'planned' | 'sequential'> {
+  const { limit, sizing } = plan
   if (limit.kind === 'blocks') return { planned: limit.count }
   if (stage === undefined && (sizing !== undefined || limit.ms !== undefined))
     return planWithin(
       limit.ms,
       runsMsOf(sides.runOptions, expectedMs(blockTrials(sides, 1, 0).flat()) / 2),
-      isSelfComparison(sides),
+      spacingOf(plan, sides),
     )
   const looks = stage ? STAGE_LOOKS[stage] : [DEFAULT_BLOCKS]
   return { planned: Math.max(...looks), sequential: { looks, budgetMs: limit.ms } }
+}
+
+function spacingOf({ criteria }: Plan, sides: Sides): Spacing {
+  if (isSelfComparison(sides)) return 'atTheEnd'
+  return criteria.bound === undefined ? 'growing' : 'everyRound'
 }
 
 function describePlan({ set, runOptions }: Pairing, blocksAtOnce: number): string {

@@ -23,7 +23,11 @@ export type Tried = {
   readonly pairing: Pairing
   readonly round: MeasuredRound
   readonly load: Load | undefined
+  /** The number of blocks that started. */
+  readonly admitted: number
 }
+
+export const SWAMPED = 'The clusters have overloaded the machine, so half as many run at once.'
 
 /** Undefined if the round is kept. */
 export function refit(tried: Tried): Refit | undefined {
@@ -56,8 +60,10 @@ function fewerClusters(tried: Tried, records: readonly RunRecord[]): Refit | und
 }
 
 function lessLoad(tried: Tried, records: readonly RunRecord[]): Refit | undefined {
-  const { choice, pairing, round, load } = tried
+  const { choice, pairing, round, load, admitted } = tried
   const { length } = round.blocks
+  if (round.endedBy === 'overload' && admitted > 1)
+    return { choice: { ...choice, blocksMax: Math.floor(admitted / 2) }, reason: SWAMPED }
   if (load && isOverloaded(pairing, load, 1)) {
     const reason = 'The two clusters use too much CPU to run at once, so they take turns.'
     return { choice: changed(tried, { isDuet: undefined }), reason }

@@ -1,8 +1,17 @@
-/** The row that a finished round adds to the progress display. */
+/** The row that a finished round adds to the progress display, and the status during the next. */
+
 import { geometricMean } from 'simple-statistics'
+import { rowsOf } from '../../../analysis/compare/judgement/rows.ts'
 import { ABSENT } from '../../../analysis/formatting/format.ts'
-import { metricText } from '../../../analysis/formatting/metric-text.ts'
+import {
+  changeIntervalText,
+  changeText,
+  isTooWide,
+  metricText,
+} from '../../../analysis/formatting/metric-text.ts'
+import { isChange } from '../../../analysis/judgement/rule.ts'
 import { METRICS, type Metric, usualMetricsOf } from '../../../analysis/metrics/catalogue.ts'
+import type { Comparison, MetricComparison } from '../../../analysis/records/comparison.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { type Position, roughly, type StepView } from '../../measurements/experiment/progress.ts'
 import { SIDES } from '../../measurements/side-names.ts'
@@ -31,10 +40,11 @@ export function roundRow(
   blocks: readonly MeasuredBlock[],
   { planned, leftMs }: Position,
   mayStopEarly = false,
+  soFar?: Comparison,
 ): StepView {
   const runs = blocks.flatMap(({ base, candidate }) => [base, candidate])
   const hasCrashes = runs.some((run) => (run?.detection.length ?? 0) > 0)
-  const ids = !hasCrashes && runs.some((run) => run?.parallel) ? [] : metricsToShow(runs)
+  const ids = !hasCrashes && runs.some((run) => run?.parallel) ? [] : metricsToShow(runs, soFar)
   const timeLeftCells = leftMs > 0 ? [`${mayStopEarly ? '≤ ' : ''}${roughly(leftMs)}`] : []
   const numbers = [...new Set([blocks[0]?.block, blocks.at(-1)?.block])].join('–')
   const label = mayStopEarly ? numbers : `${numbers}/${planned}`
@@ -66,9 +76,31 @@ export function roundRow(
   }
 }
 
-/** Members without an RTT are judged by their CPU use. */
-function metricsToShow(runs: readonly (RunRecord | undefined)[]): readonly string[] {
+/** The metric that leads the answer, with the interval of its verdict. */
+export function progressText(soFar: Comparison): string {
+  const leading = leadingMetric(soFar)
+  if (leading === undefined) return ''
+  const { title, change, interval } = leading
+  const range =
+    interval && !isTooWide(interval) ? ` (${changeIntervalText(leading, interval)})` : ''
+  return `${title} ${changeText(leading, change)}${range}`
+}
+
+function leadingMetric(soFar: Comparison): MetricComparison | undefined {
+  const measured = soFar.metrics.filter(({ change }) => change !== null)
+  const [leading] = rowsOf(soFar)
+    .filter(({ role, verdict }) => role === 'main' || isChange(verdict))
+    .flatMap(({ id }) => measured.filter(({ metric }) => metric === id))
+  return leading
+}
+
+/** Members without an RTT are judged by their CPU use, which may also lead the answer of others. */
+function metricsToShow(
+  runs: readonly (RunRecord | undefined)[],
+  soFar: Comparison | undefined,
+): readonly string[] {
   const usual = usualMetricsOf(runs)
+  if (soFar && leadingMetric(soFar)?.metric === 'cpu.perAgent') return ['cpu.perAgent', ...usual]
   const lacksRtt = runs.some((run) => run?.rttWithheld) && !runs.some((run) => run?.rtt)
   return lacksRtt && usual.includes('rtt.p50') ? ['cpu.perAgent'] : usual
 }
@@ -88,6 +120,6 @@ function cellsOf({ id, of, unit }: Metric, blocks: readonly MeasuredBlock[]): st
   return [metricText(shownUnit, before), metricText(shownUnit, after), text]
 }
 
-export function signedPercent(change: number): string {
+function signedPercent(change: number): string {
   return `${change < 0 ? '−' : '+'}${Math.abs(100 * change).toFixed(1)} %`
 }

@@ -1,10 +1,9 @@
 /** Measures one round: the blocks that start together, measure in the same window, and share one network process. */
 import { mean, sum } from 'simple-statistics'
 import { gapFactors, type ProbedRun } from '../../../analysis/compare/metrics/probe-gaps.ts'
-import { LARGE_CHANGE } from '../../../analysis/compare/metrics/sequential.ts'
 import { plural } from '../../../analysis/formatting/format.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import { estimateMean } from '../../../analysis/statistics/student-t.ts'
+import { NEVER, onAbort } from '../../machine/wait.ts'
 import { isParallel } from '../../measurements/block-run-options.ts'
 import {
   type Context,
@@ -18,11 +17,9 @@ import { formingAsCpuAllows } from '../../measurements/experiment/forming.ts'
 import type { TrialResult } from '../../measurements/experiment/trial.ts'
 import { SIDES } from '../../measurements/side-names.ts'
 import type { RunProgress } from '../../run/run-options.ts'
-import { traceRound } from '../traced-trials/timed-round.ts'
-import { TRACING_ACTIVITY, type Tracing } from '../traced-trials/tracing.ts'
 import { type BlockSet, commandOf } from './block-set.ts'
 import { type BlockTrial, blockTrials, type Sides } from './block-trials.ts'
-import { signedPercent } from './round-row.ts'
+import { watchOverload } from './overload.ts'
 import type { Shortages } from './shortage.ts'
 import { runsMsOf } from './sizing.ts'
 import { RoundWatch, type WindowGoal } from './window.ts'
@@ -34,8 +31,13 @@ export type Pairing = Sides & {
   readonly tracesDir: string
   /** The id to pass to --resume. */
   readonly id: string
-  /** It gets the timed clusters after their window, until it has read enough of them. */
-  readonly tracing?: Tracing | undefined
+}
+
+/** Clusters of a later stage, which start with the first round if there is room for them. */
+export interface Bystander {
+  /** Resolves when their members listen. */
+  start(pairing: Pairing): Promise<void>
+  dismiss(): Promise<void>
 }
 
 /** The two runs of one block. */
@@ -49,6 +51,8 @@ export type Round = Pick<Plan<BlockTrial>, 'admits' | 'attempted' | 'watch'> & {
   readonly goal: WindowGoal | undefined
   /** The logarithm of each earlier block's ratio of the median RTTs. */
   readonly earlier?: readonly number[]
+  /** The answer of the earlier blocks, for the status line. */
+  readonly soFar?: string | undefined
   readonly shortages: Shortages
   /** With `--jobs`, blocks end one by one. */
   readonly finished?: Plan<BlockTrial>['finished']
@@ -62,7 +66,12 @@ export type MeasuredRound = Pick<Round, 'shortages'> & {
   readonly windowMs: number
   /** The time for starting and stopping. */
   readonly overheadMs: number
+  /** What ended it before its time. After an overload it has no blocks. */
+  readonly endedBy?: 'interruption' | 'overload' | undefined
 }
+
+/** After an interruption, the runs have this long to stop and store what they have timed. */
+const STORING_MS = 3500
 
 export async function measureRound(
   pairing: Pairing,
@@ -73,12 +82,17 @@ export async function measureRound(
   const { from, to, goal, shortages } = round
   const startedAtMs = performance.now()
   const overlaps = !isParallel(runOptions) && to - from > 1
-  // Sides that take turns are traced later, when it is known what to look for.
-  const tracing = runOptions.isDuet && pairing.tracing?.needsClusters ? pairing.tracing : undefined
-  const watch = new RoundWatch(round.earlier ?? [])
-  await using traced = tracing && (await traceRound(tracing, pairing, watch, context))
-  const groups = blockTrials(pairing, to, set.seed, traced?.launches).slice(from)
-  const tracedBeforeMs = tracing?.spentMs ?? 0
+  using timers = new DisposableStack()
+  const watch = new RoundWatch(round.earlier ?? [], context.signal)
+  const overload = overlaps ? timers.use(watchOverload()).signal : NEVER
+  const stop = new AbortController()
+  timers.use(
+    onAbort(context.signal, () => {
+      if (watch.hasTimed) timers.use(setTimeout(() => stop.abort(), STORING_MS))
+      else stop.abort()
+    }),
+  )
+  const groups = blockTrials(pairing, to, set.seed).slice(from)
   const blocks: BlockResults[] = []
   const probed = new Map<string, ProbedRun>()
   const plan: Plan<BlockTrial> = {
@@ -90,10 +104,7 @@ export async function measureRound(
     reuses: true,
     neverGivesUp: true,
     admits: round.admits,
-    watch(members) {
-      round.watch?.(members)
-      traced?.watch(members)
-    },
+    watch: round.watch,
     attempted(attempts) {
       shortages.take(attempts)
       round.attempted?.(attempts)
@@ -104,12 +115,11 @@ export async function measureRound(
         commandOf(set),
         shortages.accepts(attempt.record) ? ['short-of-cpu'] : [],
       ),
-    ...(!isParallel(runOptions) && { status: (running) => statusOf(running, watch, tracing) }),
+    ...(!isParallel(runOptions) && { status: (running) => statusOf(running, round.soFar) }),
     observe(trial, turn) {
       const { arm: side, block } = trial
       const { name, partner } = turn
       return {
-        ...traced?.observerOf(trial, turn),
         ...(overlaps && { probed: (probes) => void probed.set(name, { side, block, probes }) }),
         ...(goal && {
           timing: (window) => watch.time({ trial, window }, partner?.neighbourhood ?? window, goal),
@@ -124,21 +134,20 @@ export async function measureRound(
   const { executor } = context
   await runPlan(plan, {
     ...context,
+    signal: AbortSignal.any([stop.signal, overload]),
     executor: overlaps ? formingAsCpuAllows(executor, SIDES.length) : executor,
   })
   const factors = gapFactors([...probed.values()])
   const timedMs = recordsOf({ blocks }).map(({ durationS }) => 1000 * durationS)
   const windowMs = goal && timedMs.length > 0 ? mean(timedMs) : runOptions.durationMs
-  const tracedMs = (tracing?.spentMs ?? 0) - tracedBeforeMs
+  const isOverloaded = overload.aborted && blocks.length === 0
   return {
     shortages,
     blocks,
+    endedBy: context.signal.aborted ? 'interruption' : isOverloaded ? 'overload' : undefined,
     gapFactors: new Map([...probed].map(([id, run]) => [id, factors.get(run) ?? 1])),
     windowMs,
-    overheadMs: Math.max(
-      0,
-      performance.now() - startedAtMs - tracedMs - runsMsOf(runOptions, windowMs),
-    ),
+    overheadMs: Math.max(0, performance.now() - startedAtMs - runsMsOf(runOptions, windowMs)),
   }
 }
 
@@ -149,27 +158,14 @@ export function recordsOf({ blocks }: Pick<MeasuredRound, 'blocks'>): RunRecord[
 }
 
 /** The clusters wait for each other, so the earliest phase among them describes all. */
-function statusOf(running: Running<BlockTrial>, watch: RoundWatch, tracing?: Tracing): string {
+function statusOf(running: Running<BlockTrial>, answer: string | undefined): string {
   const states = [...running.values()]
   const isIn = (phase: RunProgress['phase']): boolean => states.some((one) => one.phase === phase)
   const members = plural(sum(states.map(({ agents }) => agents)), 'member')
-  const soFar = changeText(watch.logRatios)
+  const soFar = answer ? `; so far, ${answer}` : ''
   if (isIn('starting')) return `Starting ${members}${soFar}.`
   if (isIn('converging')) return `Waiting for ${members} to find each other${soFar}.`
   if (isIn('warming-up')) return `Warming up ${members}${soFar}.`
   if (isIn('measuring')) return `Timing ${members}${soFar}.`
-  return `${tracing?.isReading ? TRACING_ACTIVITY : 'Collecting the results'}${soFar}.`
-}
-
-/**
- * Gives no verdict, because stopping manually at a favourable interim result would produce false positives. Each run's progress calls it
- * beside the timed members, so it must stay cheap.
- */
-function changeText(logRatios: readonly number[]): string {
-  if (logRatios.length < LARGE_CHANGE.blocks) return ''
-  const { mean: estimate = 0, interval } = estimateMean(logRatios) ?? {}
-  const [change, low, high] = [estimate, ...(interval ?? [])].map((one) =>
-    signedPercent(Math.expm1(one)),
-  )
-  return `; RTT p50 so far ${change} (${low} to ${high})`
+  return `Collecting the results${soFar}.`
 }

@@ -1,5 +1,6 @@
 /** Measures the blocks of a comparison or of one step of a bisection in rounds, saves them, and stops at a verdict. */
 
+import type { Decided } from '../../../analysis/compare/judgement/decide-comparison.ts'
 import { BLOCKS_MIN } from '../../../analysis/compare/metrics/judge.ts'
 import { isSuspected } from '../../../analysis/judgement/failures/failed-runs.ts'
 import { neverStarts } from '../../../analysis/judgement/failures/run-failures.ts'
@@ -18,6 +19,7 @@ import { writeStored } from '../../store/json-files.ts'
 import { BLOCKS_FILE } from '../../store/recorded-folders.ts'
 import {
   commandOf,
+  comparedRuns,
   isComplete,
   type MeasuredBlock,
   type MeasuredBlocks,
@@ -27,6 +29,8 @@ import {
 } from './block-set.ts'
 import { type BlockTrial, failedAlone, type Sides } from './block-trials.ts'
 import { levelCaches } from './level-caches.ts'
+import { type Look, lookAt } from './look.ts'
+import { SWAMPED } from './refit.ts'
 import {
   type BlockResults,
   type MeasuredRound,
@@ -34,7 +38,7 @@ import {
   type Pairing,
   recordsOf,
 } from './round.ts'
-import { roundRow } from './round-row.ts'
+import { progressText, roundRow } from './round-row.ts'
 import { Shortages } from './shortage.ts'
 import { type Fitting, goalOf, runsMsOf } from './sizing.ts'
 import {
@@ -48,6 +52,8 @@ import {
 export type RunnerOptions = {
   /** Undefined if every run has the length of the options. */
   readonly fitting?: Fitting | undefined
+  /** The answer that the command would give if it ended with these blocks. */
+  readonly answerOf?: ((measured: MeasuredBlocks) => Promise<Decided>) | undefined
   /** Replaces the stopping rule of a comparison. The subject's failures then neither stop nor abandon the blocks. */
   readonly isSettled?: (measured: MeasuredBlocks) => boolean
 }
@@ -76,6 +82,8 @@ export class BlockRunner {
   #shown = 0
   #lostInARow = 0
   #hasCompleteBlock = false
+  /** What the finished blocks show. */
+  #latest: { readonly look: Look; readonly text: string } | undefined
 
   constructor(pairing: Pairing, context: Context, options: RunnerOptions = {}) {
     this.#pairing = pairing
@@ -166,15 +174,22 @@ export class BlockRunner {
     const { runOptions } = this.#pairing
     const blocks = (await readBlocks(this.#pairing)).blocks.filter(isComplete)
     const { fitting, isSettled } = this.#options
-    const state = stateOfTiming(this.#pairing.set, blocks, isSettled !== undefined)
+    const state = stateOfTiming(this.#pairing.set, blocks, this.#latest?.look, !!isSettled)
     const goal = this.#isStartOnly ? undefined : fitting && goalOf(runOptions, fitting, state)
     const earlier = logRatiosOf(blocks)
-    const round = { from: this.#next, to, goal, earlier, shortages: this.#shortages }
+    const [from, soFar] = [this.#next, this.#latest?.text]
+    const round = { from, to, goal, earlier, soFar, shortages: this.#shortages }
     const durationMs = this.#isStartOnly ? START_ONLY_MS : runOptions.durationMs
     const pairing = { ...this.#pairing, runOptions: { ...runOptions, durationMs } }
     this.#next = to
-    if (!isParallel(runOptions))
-      return await this.#take(await measureRound(pairing, round, context), planned)
+    if (!isParallel(runOptions)) {
+      const measured = await measureRound(pairing, round, context)
+      if (measured.endedBy !== 'overload') return await this.#take(measured, planned)
+      context.observer.note(SWAMPED)
+      this.#next = from
+      this.#blocksAtOnce = Math.floor((to - from) / 2)
+      return
+    }
     const finished = async (block: BlockResults, { leftMs }: Position): Promise<undefined> =>
       void (await this.#take(
         { ...round, blocks: [block], gapFactors: new Map(), windowMs: 0, overheadMs: 0 },
@@ -192,21 +207,23 @@ export class BlockRunner {
     }
     if (blocks.length === 0) return
     const { set, folder } = this.#pairing
-    await writeStored(folder, BLOCKS_FILE, set)
-    this.#warnOfMissingRtt(blocks)
     const fresh = round.blocks.filter((results) => results.some(({ isStored }) => !isStored))
     if (fresh.length > 0) {
       this.#measured.rounds++
       this.#measured.blocks += fresh.length
       this.#learnPace(round)
+      if (set.criteria?.bound) set.blockMs = Math.round(this.lastRoundMs / fresh.length)
     }
+    await writeStored(folder, BLOCKS_FILE, set)
+    this.#warnOfMissingRtt(blocks)
     // A run that had to be repeated may have suffered from the others.
     if (fresh.flat().some(({ rejected }) => rejected.length > 0))
       this.#blocksAtOnce = Math.ceil(this.#blocksAtOnce / 2)
     // Stored blocks are judged once, when the last of them has been shown.
     const isNews = fresh.length > 0 || blocks.some(({ block }) => block >= this.#storedCount)
     const lost = (round.blocks.at(-1) ?? []).filter(({ problem }) => problem !== undefined)
-    if (isNews && !this.#stop.signal.aborted) await this.#stopIfDone(lost)
+    // A round that was cut short may have missed what a whole one shows.
+    if (isNews && !this.#stop.signal.aborted && !round.endedBy) await this.#stopIfDone(lost)
     this.#show(blocks, planned, expectedMs)
   }
 
@@ -230,7 +247,7 @@ export class BlockRunner {
     const leftMs = Math.max(0, Math.min(plannedMs, budgetMs - this.#elapsedMs))
     this.#shown += blocks.length
     const position = { finished: this.#shown, planned, leftMs }
-    const row = roundRow(blocks, position, mayStopEarly(set.sequential))
+    const row = roundRow(blocks, position, mayStopEarly(set.sequential), this.#latest?.look.timings)
     this.#context.observer.step({ ...position, ...row })
   }
 
@@ -251,7 +268,8 @@ export class BlockRunner {
     if (error !== undefined && this.#lostInARow >= 2) throw repeatedFailureError(error, id)
     if (isSettled?.(measured)) return this.#stop.abort()
     if (isSettled && lost.every(isSubjects)) return
-    const progress = { blocks, failures, elapsedMs, blockMs: roundMs }
+    await this.#judge(measured)
+    const progress = { blocks, failures, look: this.#latest?.look, elapsedMs, blockMs: roundMs }
     const stopped = isSettled ? undefined : reasonToStop(set, progress)
     const [first] = lost
     const isHopeless =
@@ -262,6 +280,15 @@ export class BlockRunner {
     else return
     await writeStored(folder, BLOCKS_FILE, set)
     this.#stop.abort()
+  }
+
+  async #judge(measured: MeasuredBlocks): Promise<void> {
+    if (measured.sequential === undefined || !measured.blocks.some(isComplete)) return
+    const answer = await this.#options.answerOf?.({ ...measured, stopped: 'decided' })
+    this.#latest = answer && {
+      look: lookAt(answer, comparedRuns(measured.blocks)),
+      text: progressText(answer.comparison),
+    }
   }
 
   #warnOfMissingRtt(blocks: readonly MeasuredBlock[]): void {

@@ -1,11 +1,8 @@
-/**
- * When timing ends: at a verdict, when its time budget is spent, or when blocks keep being lost. Neither the counts nor the
- * gate have a say, because any script can read the stored `verdict`. stopping.calibration.test.ts checks the error rates.
- */
-import { rttPreventedBy } from '../../../analysis/compare/judgement/without-rtt.ts'
+import { ALPHA } from '../../../analysis/compare/metrics/compare-metric.ts'
 import { hasLargeChange } from '../../../analysis/compare/metrics/compare-sides.ts'
 import { BLOCKS_MIN, DEFAULT_MARGIN } from '../../../analysis/compare/metrics/judge.ts'
 import {
+  everyRoundDesign,
   FIRST_LOOK,
   LARGE_CHANGE,
   sequentialDesign,
@@ -13,17 +10,12 @@ import {
 import type { StageName } from '../../../analysis/compare/sections/checks.ts'
 import { judgeMetrics, seemsRegressed } from '../../../analysis/compare/sections/judge-metrics.ts'
 import { isStageDecided } from '../../../analysis/compare/sections/judge-sections.ts'
-import { STEADY_DESIGN } from '../../../analysis/compare/sections/plain-regressions.ts'
 import {
   blamedSide,
   type FailureCounts,
   isSuspected,
 } from '../../../analysis/judgement/failures/failed-runs.ts'
-import {
-  defaultPrimary,
-  hasAnyMetric,
-  isMostlySpoiled,
-} from '../../../analysis/judgement/findings/assess-sides.ts'
+import { hasAnyMetric } from '../../../analysis/judgement/findings/assess-sides.ts'
 import { missesChangedCode } from '../../../analysis/metrics/program-relation.ts'
 import type { CompareOptions } from '../../../analysis/records/comparison.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
@@ -33,10 +25,11 @@ import {
   type BlockSet,
   comparedRuns,
   isComplete,
+  isShort,
   type MeasuredBlock,
   primaryMetrics,
 } from './block-set.ts'
-import { hintsAtGain, isDecided, lookAt, mayDecideWith, rulesOutWorse } from './look.ts'
+import { hintsAtGain, isDecided, type Look, mayDecideWith, rulesOutWorse } from './look.ts'
 import { runsMsOf, type TimingState } from './sizing.ts'
 
 /** With the warm-up and the explanation, a comparison then takes about five minutes at most. */
@@ -46,6 +39,15 @@ const DEFAULT_BLOCKS_MIN = FIRST_LOOK + 2
 /** Allows for starting and stopping the members of a long run. */
 const SETUP_FACTOR = 1.5
 const BLOCKS_MAX = 1000
+/**
+ * A short measurement has two looks, and four while a median hints at a change. It begins no round that would end after these times.
+ * At the one-sided level of each look, a slowdown as large as the bound gets a ✓ in at most 5 % of the tries.
+ */
+const SHORT = {
+  unhinted: { looks: 2, ms: 50_000 },
+  hinted: { looks: 4, ms: 70_000 },
+  boundAlpha: 0.025,
+}
 /** A stage of `compare --all` that looks worse may exceed its budget by this much of the time that the deadline keeps spare. */
 const SPARE_MS = 120_000
 /** The measurement ends after this many blocks in which only one side has a primary metric. */
@@ -59,14 +61,20 @@ const LOST_IN_A_ROW_MAX = { atFirst: 2, later: 4, forBlame: 8 }
  */
 const BOUNDED_BY_DEFAULT = { idle: ['rtt.p99'], loaded: ['updates.latency.p99'] }
 
-/**
- * Plans the blocks for a time budget. An A/A test is analyzed only once, at the end, because a noise floor must not
- * depend on where the test happened to stop. `firstRound` is the number of complete blocks that the first round gave.
- */
+/** Where the looks are. An A/A test has one, because a noise floor must not depend on where the test happened to stop. */
+const DESIGNS = {
+  atTheEnd: (planned: number) => ({ looks: [planned], alpha: undefined }),
+  growing: sequentialDesign,
+  everyRound: everyRoundDesign,
+} as const
+
+export type Spacing = keyof typeof DESIGNS
+
+/** Plans the blocks for a time budget. `firstRound` is the number of complete blocks that the first round gave. */
 export function planWithin(
   budgetMs: number | undefined,
   blockMs: number,
-  isSelf: boolean,
+  spacing: Spacing,
   blocksAtOnce = 1,
   firstRound = blocksAtOnce,
 ): Pick<BlockSet, 'planned' | 'sequential'> {
@@ -76,9 +84,7 @@ export function planWithin(
     BLOCKS_MAX,
     Math.max(minBlocks, blocksInBudget, blocksAtOnce, firstRound),
   )
-  const { looks, alpha } = isSelf
-    ? { looks: [planned], alpha: undefined }
-    : sequentialDesign(planned, blocksAtOnce, firstRound)
+  const { looks, alpha } = DESIGNS[spacing](planned, blocksAtOnce, firstRound)
   return { planned, sequential: { looks, alpha, budgetMs } }
 }
 
@@ -112,10 +118,15 @@ export function nextRoundSize(
 
 /** Returns the comparison options that follow from the measurement's design, such as its significance level. */
 export function designOptions(
-  { sequential, options }: Partial<Pick<BlockSet, 'sequential' | 'options'>>,
+  set: Partial<Pick<BlockSet, 'sequential' | 'options' | 'criteria' | 'blockMs'>>,
   primary: readonly string[] | undefined,
-): Pick<CompareOptions, 'alpha' | 'sequential' | 'bounded'> {
+  bound?: number,
+): Pick<CompareOptions, 'alpha' | 'sequential' | 'bounded' | 'bound'> {
+  const { sequential, options, criteria, blockMs } = set
+  const share = bound && criteria?.bound
+  const alpha = isShort(set) ? SHORT.boundAlpha : (sequential?.alpha ?? ALPHA)
   return {
+    ...(share && { bound: { share, alpha, ...(blockMs && { blockS: blockMs / 1000 }) } }),
     ...(sequential?.alpha !== undefined && {
       alpha: sequential.alpha,
       sequential: { looks: sequential.looks },
@@ -130,6 +141,8 @@ export function designOptions(
 export type Progress = {
   readonly blocks: readonly MeasuredBlock[]
   readonly failures: FailureCounts
+  /** Undefined for the later stages of `--all`, and without a complete block. */
+  readonly look: Look | undefined
   /** The time since the measurement was started or resumed. `blockMs` is the mean duration of a block, or of those that overlap. */
   readonly elapsedMs: number
   readonly blockMs: number
@@ -138,7 +151,7 @@ export type Progress = {
 /** Returns why the measurement should stop, or undefined while more blocks are needed. */
 export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopped'] {
   const { sequential, criteria } = set
-  const { blocks, failures, elapsedMs, blockMs } = progress
+  const { blocks, failures, look, elapsedMs, blockMs } = progress
   if (blamedSide(failures) === 'candidate') return 'decided'
   if (sequential === undefined) return undefined
   if (criteria?.stage) return reasonToEndStage(set, criteria.stage, progress)
@@ -153,61 +166,62 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
   const blocksBeforeGivingUp = records.some(hasPrimaryMetric) ? ONE_SIDED_BLOCKS_MAX : 1
   if (complete.length >= blocksBeforeGivingUp && !isMeasured && !isSuspected(failures))
     return 'unmeasurable'
-  const isBeforeLooks = sequential.alpha !== undefined && complete.length < FIRST_LOOK
-  if (isBeforeLooks && complete.length >= LARGE_CHANGE.blocks) {
-    const look = lookAt(complete, lookOptions(set, primary))
-    if (look.timings.metrics.some(hasLargeChange) && isDecided(look, failures)) return 'decided'
-  }
-  if (sequential.looks.includes(complete.length)) {
-    // The changed code is not in the program, so no further block can measure it.
-    if (missesChangedCode(set.executed?.base, set.executed?.candidate)) return 'decided'
-    // More blocks will not decide a metric that swimbench failed to measure in most runs of a side.
-    const measurable = primary.filter((id) => !isMostlySpoiled(comparedRuns(complete), id))
-    const look = lookAt(complete, lookOptions(set, measurable))
-    if (isDecided(look, failures)) return 'decided'
-    // A gain is awaited only if there is a hint of one, and never on a machine that allows no RTT.
-    const awaitsGain =
-      hintsAtGain(look) && rttPreventedBy(comparedRuns(complete), primary) !== 'machine'
-    if (rulesOutWorse(look) && !awaitsGain) return 'decided'
-    // A slow subject's last blocks are beyond the budget, and so must have a prospect.
-    const isSlow = sequential.budgetMs === undefined && set.planned === DEFAULT_BLOCKS_MIN
-    if (isSlow && !isSuspected(failures) && !mayDecideWith(look, 2 * set.planned)) return 'budget'
-  }
+  const ofLook = look && reasonOfLook(set, look, progress)
+  if (ofLook) return ofLook
   const isBudgetSpent = elapsedMs + blockMs > (sequential.budgetMs ?? DEFAULT_BUDGET_MS)
   const hasEnough = sequential.budgetMs !== undefined || complete.length >= DEFAULT_BLOCKS_MIN
   return blocks.length >= set.planned || (isBudgetSpent && hasEnough) ? 'budget' : undefined
+}
+
+function reasonOfLook(set: BlockSet, look: Look, progress: Progress): BlockSet['stopped'] {
+  const { looks = [], alpha, budgetMs } = set.sequential ?? {}
+  const { failures } = progress
+  const count = progress.blocks.filter(isComplete).length
+  const isLook = looks.includes(count)
+  const isLarge =
+    alpha !== undefined && count < FIRST_LOOK && look.timings.metrics.some(hasLargeChange)
+  if ((isLook || isLarge) && isDecided(look, failures)) return 'decided'
+  // The changed code is not in the program, so no further block can measure it.
+  if (isLook && missesChangedCode(set.executed?.base, set.executed?.candidate)) return 'decided'
+  if (isSuspected(failures)) return undefined
+  if (isShort(set)) return reasonToEndShort(looks, count, look, progress)
+  if (!isLook) return undefined
+  // A gain is awaited only if there is a hint of one, and never on a machine that allows no RTT.
+  const awaitsGain = hintsAtGain(look) && look.timings.rttPreventedBy !== 'machine'
+  if (rulesOutWorse(look) && !awaitsGain) return 'decided'
+  // A slow subject's last blocks are beyond the budget, and so must have a prospect.
+  const isSlow = budgetMs === undefined && set.planned === DEFAULT_BLOCKS_MIN
+  return isSlow && !mayDecideWith(look, 2 * set.planned) ? 'budget' : undefined
+}
+
+/** A tail or a leak that looks worse gets all the time of a gate. */
+function reasonToEndShort(
+  looks: readonly number[],
+  count: number,
+  look: Look,
+  { elapsedMs, blockMs }: Progress,
+): BlockSet['stopped'] {
+  if (look.suspectsMoreThanMedian) return undefined
+  const isHinted = look.hasHint || look.hasSuspicion
+  const isHopeless = !look.mayPass && !isHinted && count >= LARGE_CHANGE.blocks
+  if (isHopeless || rulesOutWorse(look)) return 'decided'
+  const limit = isHinted ? SHORT.hinted : SHORT.unhinted
+  // A change cannot be established before the first look.
+  const isTimeUp = elapsedMs + blockMs > limit.ms && (!isHinted || count >= (looks[0] ?? 0))
+  return isTimeUp || count >= (looks[limit.looks - 1] ?? Infinity) ? 'budget' : undefined
 }
 
 /** What the `complete` blocks leave open. A bisection has looks of its own. */
 export function stateOfTiming(
   set: BlockSet,
   complete: readonly MeasuredBlock[],
+  look: Look | undefined,
   hasOwnLooks: boolean,
 ): TimingState {
   if (hasOwnLooks) return complete.length < BLOCKS_MIN ? 'undecided' : 'suspect'
   if (set.sequential?.alpha === undefined || set.criteria?.stage) return 'fixed-count'
-  if (complete.length < FIRST_LOOK) return 'undecided'
-  const look = lookAt(complete, lookOptions(set, primaryMetrics(set, complete)))
+  if (complete.length < FIRST_LOOK || look === undefined) return 'undecided'
   return look.suspectsMoreThanMedian ? 'suspect' : 'median'
-}
-
-function lookOptions(set: BlockSet, primary: readonly string[]): CompareOptions {
-  const { criteria, seed } = set
-  return {
-    margin: criteria?.margin ?? DEFAULT_MARGIN,
-    normalizeBy: criteria?.normalizeBy ?? 'none',
-    primary,
-    seed,
-    design: 'interleaved',
-    ...designOptions(set, criteria?.primary),
-  }
-}
-
-/** Whether the plain command would go on measuring the steady runs of `--all`, because a row looks worse. */
-function hasPlainSuspicion(set: BlockSet, blocks: readonly MeasuredBlock[]): boolean {
-  const options = { ...lookOptions(set, defaultPrimary(comparedRuns(blocks))), ...STEADY_DESIGN }
-  const { hasSuspicion, hasRegression } = lookAt(blocks.filter(isComplete), options)
-  return hasSuspicion && !hasRegression
 }
 
 /** A stage of `compare --all` always gets the blocks that a verdict needs. */
@@ -216,19 +230,19 @@ function reasonToEndStage(
   stage: StageName,
   progress: Progress,
 ): BlockSet['stopped'] {
-  const { blocks, failures, elapsedMs, blockMs } = progress
+  const { blocks, failures, look, elapsedMs, blockMs } = progress
   const { sequential, criteria, planned } = set
   const runs = comparedRuns(blocks)
   const count = runs.base.length
   const isLook = sequential?.looks.includes(count)
   const margin = criteria?.margin ?? DEFAULT_MARGIN
-  const isSuspect = (): boolean => stage === 'steady' && hasPlainSuspicion(set, blocks)
-  if (isLook && isStageDecided(stage, { ...runs, failures }, margin) && !isSuspect())
-    return 'decided'
+  // The plain command would go on, because a row looks worse.
+  const isSuspect = look?.hasSuspicion && !look.hasRegression
+  if (isLook && isStageDecided(stage, { ...runs, failures }, margin) && !isSuspect) return 'decided'
   const overrunMs = elapsedMs + blockMs - (sequential?.budgetMs ?? Number.POSITIVE_INFINITY)
   const isBudgetSpent =
     overrunMs > SPARE_MS ||
-    (overrunMs > 0 && !judgeMetrics(stage, runs, margin).some(seemsRegressed) && !isSuspect())
+    (overrunMs > 0 && !judgeMetrics(stage, runs, margin).some(seemsRegressed) && !isSuspect)
   const hasEnough = count >= (sequential?.looks[0] ?? planned)
   return blocks.length >= planned || (isBudgetSpent && hasEnough) ? 'budget' : undefined
 }

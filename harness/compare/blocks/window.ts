@@ -98,14 +98,29 @@ type TimedRun = { readonly trial: BlockTrial; readonly window: OpenWindow }
 export class RoundWatch {
   readonly #earlier: readonly number[]
   readonly #medians = new Map<number, Partial<Record<SideName, number | undefined>>>()
-  readonly #windows = new Map<object, { runs: TimedRun[]; ended: Promise<void> }>()
+  readonly #windows = new Map<
+    object,
+    { runs: TimedRun[]; beganAtMs: number; ended: Promise<void> }
+  >()
 
-  /** `earlier` has the logarithm of each finished block's ratio. */
-  constructor(earlier: readonly number[]) {
+  readonly #interruption: AbortSignal
+
+  /** `earlier` has the logarithm of each finished block's ratio. `interruption` ends every window. */
+  constructor(earlier: readonly number[], interruption: AbortSignal) {
+    this.#interruption = interruption
     this.#earlier = earlier
   }
 
-  get logRatios(): number[] {
+  /** Whether a window of both sides has lasted long enough to be worth keeping. */
+  get hasTimed(): boolean {
+    return this.#windows
+      .values()
+      .some(
+        ({ runs, beganAtMs }) => runs.length > 1 && performance.now() - beganAtMs >= WINDOW_MS_MIN,
+      )
+  }
+
+  get #logRatios(): number[] {
     const own = [...this.#medians.values()].flatMap(({ base, candidate }) =>
       base && candidate ? Math.log(candidate / base) : [],
     )
@@ -116,36 +131,38 @@ export class RoundWatch {
   async time(run: TimedRun, group: object, goal: WindowGoal): Promise<void> {
     const shared = getOrInsert(this.#windows, group, () => {
       const runs: TimedRun[] = []
-      return { runs, ended: this.#follow(runs, goal) }
+      const beganAtMs = performance.now()
+      return { runs, beganAtMs, ended: this.#follow(runs, beganAtMs, goal) }
     })
     shared.runs.push(run)
     await shared.ended
   }
 
-  take({ trial: { block, arm }, window }: TimedRun): Sighting['runs'][number] {
+  #take({ trial: { block, arm }, window }: TimedRun): Sighting['runs'][number] {
     const glimpse = window.glimpse()
     getOrInsert(this.#medians, block, () => ({}))[arm] = glimpse.medianS
     return { ...glimpse, side: arm }
   }
 
   /** `all` fills up as the runs begin. */
-  async #follow(all: readonly TimedRun[], goal: WindowGoal): Promise<void> {
-    const beganAtMs = performance.now()
+  async #follow(all: readonly TimedRun[], beganAtMs: number, goal: WindowGoal): Promise<void> {
     await Promise.resolve()
     const running = (): TimedRun[] => all.filter(({ window }) => !window.signal.aborted)
     let step: NextStep = { atMs: FIRST_LOOK_MS, isEnd: false }
     for (let [first] = running(); first !== undefined; [first] = running()) {
       const untilMs = step.isEnd ? Math.max(WINDOW_MS_MIN, step.atMs) : step.atMs
-      await waitFor(beganAtMs + untilMs - performance.now(), first.window.signal)
+      const signal = AbortSignal.any([first.window.signal, this.#interruption])
+      await waitFor(beganAtMs + untilMs - performance.now(), signal)
+      if (this.#interruption.aborted && this.hasTimed) return
       // The others go on if one has failed.
       if (first.window.signal.aborted) continue
       if (step.isEnd) return
       const elapsedMs = performance.now() - beganAtMs
       const looked = running()
       await Promise.all(looked.map(({ window }) => window.catchUp()))
-      const runs = looked.map((run) => this.take(run))
+      const runs = looked.map((run) => this.#take(run))
       // Sides that take turns must get equal windows, so both go by the earlier blocks.
-      const logRatios = hasBothSides(runs) ? this.logRatios : this.#earlier
+      const logRatios = hasBothSides(runs) ? this.#logRatios : this.#earlier
       step = nextStep(goal, { elapsedMs, runs, logRatios })
     }
   }

@@ -1,4 +1,4 @@
-/** Completes and stores the explanation of a measurement: what the timed rounds have traced, and what only an untimed round can. */
+/** Makes and stores the explanation of a measurement. */
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -11,28 +11,22 @@ import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { mustTakeTurns } from '../../cluster/recipe/choose-network.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
-import { waitFor } from '../../machine/wait.ts'
 import { startsSlowly } from '../../measurements/block-run-options.ts'
 import type { Deadline } from '../../measurements/experiment/deadline.ts'
 import type { Context } from '../../measurements/experiment/engine.ts'
-import { SERIAL_ADVICE } from '../../measurements/experiment/untimed.ts'
 import { SIDES } from '../../measurements/side-names.ts'
-import { CPU_READING_MS } from '../../profiles/sampling-plan.ts'
 import { writeStored } from '../../store/json-files.ts'
 import type { Sides } from '../blocks/block-trials.ts'
-import { openLaunches } from './launches.ts'
 import { notComparedWarning, type Question, REPEAT_ADVICE } from './read-clusters.ts'
-import { readSmallHeaps } from './small-heaps.ts'
-import { ALL_INSTRUMENTS, BLOCKS_NEEDED, CUT_SHORT, TRACING_ACTIVITY, Tracing } from './tracing.ts'
-import { runUntimedRound, type TracedSides, type UntimedRound } from './untimed-round.ts'
+import type { Standby } from './standby.ts'
+import { traceSides } from './trace-sides.ts'
+import { ALL_INSTRUMENTS, BLOCKS_NEEDED, CUT_SHORT } from './tracing.ts'
+import type { TracedSides } from './untimed-round.ts'
 
 type Request = TracedSides &
   Question & {
-    /** What the timed rounds have traced. */
-    readonly tracing?: Tracing | undefined
-    /** A timed regression stands whether or not a side leaks, so no further cluster starts for that. */
-    readonly skipsSmallHeaps?: boolean
-    /** Printed before an untimed round, as the answer so far. */
+    readonly standby?: Standby | undefined
+    /** Printed first, as the answer so far. */
     readonly interim?: string
   }
 
@@ -43,7 +37,6 @@ type Surroundings = Context & {
 }
 
 const EXPLANATION_FILE = 'explanation.json'
-const TOO_FEW = 'too few untimed trials ran to their end'
 const ALLOWED_MS = 90_000
 const UNFINISHED_CODES: readonly string[] = ['not-explained', 'out-of-time']
 
@@ -75,10 +68,9 @@ export async function explainSides(
   if (runOptions.hosts !== undefined)
     return unexplained('members on other hosts cannot be traced or profiled', null)
   // A repeat must not wipe out a failure.
-  const earlier = stored?.trials?.some(hasFailed) ? stored.trials : []
-  const trials = [...earlier, ...(request.tracing?.trials ?? [])]
+  const trials = stored?.trials?.some(hasFailed) ? [...stored.trials] : []
   const complete = (limited: AbortSignal): Promise<Explanation> =>
-    completeTracing(request, trials, { ...context, signal: limited }).catch((error: unknown) => {
+    collect(request, trials, { ...context, signal: limited }).catch((error: unknown) => {
       if (limited.aborted) return { ...unexplained('', null), warnings: [CUT_SHORT] }
       const advice = error instanceof UserError ? error.suggestion : undefined
       return unexplained(`the untimed trials failed: ${messageOf(error)}`, advice ?? null)
@@ -95,50 +87,25 @@ export async function explainSides(
   }
 }
 
-async function completeTracing(
+async function collect(
   request: Request,
   trials: UntimedTrial[],
   context: Surroundings,
 ): Promise<Explanation> {
-  const { builds, runOptions, delayS, tracing: timed, interim } = request
-  const { observer, signal } = context
+  const { builds, runOptions, standby, interim, delayS, isUnchanged, ignoresGrowth } = request
   const tail = request.tail?.verdict === 'regression' ? request.tail : undefined
-  const answers = timed && !timed.needsClusters && !tail && !(delayS && !timed.question?.delayS)
-  using tracing = answers ? timed : new Tracing(request, (text) => observer.note(text))
+  const question = { tail, delayS, isUnchanged, ignoresGrowth }
+  const activity = isUnchanged
+    ? 'Checking system calls, messages and memory'
+    : `Tracing and profiling both sides to find ${tail ? 'the cause of the slow probes' : 'causes and other changes'}`
+  context.observer.note(`${interim ? `${interim} ` : ''}${activity} (--no-explain skips this).`)
+  const ofStandby = await standby?.answer(question, trials, context.signal)
+  if (ofStandby !== undefined) return ofStandby
+  context.signal.throwIfAborted()
   const programs = SIDES.map((side) => builds[side].program)
   const isSerial = context.isSerial || (await mustTakeTurns(programs, runOptions.basePort))
-  const round = { isSerial, trials, warnings: tracing.warnings }
-  const announce = (activity: string): void => {
-    observer.note(`${interim ? `${interim} ` : ''}${activity} (--no-explain skips this).`)
-  }
-  if (!answers) {
-    announce(
-      `${TRACING_ACTIVITY} to find ${tail ? 'the cause of the slow probes' : 'causes and other changes'}`,
-    )
-    await using resources = new AsyncDisposableStack()
-    const launches = await openLaunches(request, 'untimed', resources)
-    const use: UntimedRound['use'] = async (trial, window, partner) => {
-      const lent = tracing.open(trial, window)
-      await waitFor(CPU_READING_MS, window.signal)
-      await window.catchUp()
-      await tracing.read(lent, partner, () => ({ tail, delayS }))
-    }
-    await runUntimedRound(request, { ...round, launches, use }, context)
-    signal.throwIfAborted()
-  }
-  if (tracing.needsClusters) {
-    const advice = isSerial ? REPEAT_ADVICE : `${REPEAT_ADVICE} ${SERIAL_ADVICE}`
-    tracing.warnings.push(notComparedWarning(ALL_INSTRUMENTS, TOO_FEW, advice))
-  } else if (tracing.needsSmallHeaps && !tail && !request.skipsSmallHeaps) {
-    if (answers) announce('Checking both sides for memory growth')
-    await readSmallHeaps(tracing, request, round, context)
-    signal.throwIfAborted()
-    if (tracing.needsSmallHeaps)
-      tracing.warnings.push(
-        notComparedWarning('the rates of memory growth', TOO_FEW, REPEAT_ADVICE),
-      )
-  }
-  return tracing.explanation()
+  const trace = { question: Promise.resolve(question), isSerial, trials }
+  return (await traceSides(request, trace, context)).explanation
 }
 
 function isFinished({ warnings }: Explanation): boolean {

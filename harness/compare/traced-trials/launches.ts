@@ -9,22 +9,16 @@ import type { Sides } from '../blocks/block-trials.ts'
 
 export type Launches = Readonly<Record<SideName, ToolLaunch>>
 
-/**
- * Timed members get only what costs nothing until a tool attaches: Python's dormant hook, and V8's list of its functions. The others
- * also give up inlining, and keep their frame pointers. The launches can be used until `resources` is disposed of.
- */
+/** The members give up inlining, and keep their frame pointers. The launches can be used until `resources` is disposed of. */
 export async function openLaunches(
   { builds }: Pick<Sides, 'builds'>,
-  use: 'timed' | 'untimed',
   resources: AsyncDisposableStack,
 ): Promise<Launches> {
   const launchOf = async (side: SideName): Promise<ToolLaunch> => {
     const { program } = builds[side]
     const { path } = resources.use(await temporaryFolder())
     const nodeOptions = await nodeOptionsForPerf(path, program)
-    const forPerf = { ...(await perf.launch(path)), nodeOptions }
-    const { environment: _, javaOptions: _j, withoutInlining: _w, ...harmless } = forPerf
-    return { ...(use === 'timed' ? harmless : forPerf), ...(await pythonLaunch(path, program)) }
+    return { ...(await perf.launch(path)), nodeOptions, ...(await pythonLaunch(path, program)) }
   }
   return { base: await launchOf('base'), candidate: await launchOf('candidate') }
 }

@@ -36,7 +36,7 @@ export class MemoryWatch implements Disposable {
         const bytes = anonymousBytes(pid)
         if (bytes > 0) this.series[index]?.push([atS, bytes])
       }
-      this.#readings++
+      if (++this.#readings === READINGS_FOR_GROWTH) this[Symbol.dispose]()
     }, EVERY_MS).unref()
   }
 

@@ -31,6 +31,7 @@ type Session = {
   readonly table: StackTable
   readonly cores: number
   readonly isWork?: boolean
+  readonly onSampled?: (() => void) | undefined
   readonly signal: AbortSignal
 }
 
@@ -144,15 +145,17 @@ export function withSampledWaits(
 
 async function trace(
   clusters: readonly TracedCluster[],
-  { programs, table: { withOwners }, signal, cores }: Session,
+  session: Session,
   options: Pick<TraceOptions, 'choose' | 'durationMs' | 'workMs' | 'frequencyHz' | 'hasWaits'>,
 ): Promise<Trace> {
+  const { programs, table, signal, cores } = session
   const program = programs.find(({ isOurs }) => !isOurs)
   const onSampled = (): void => {
+    session.onSampled?.()
     if (cores * clusters.length > BUSY_SHARE * availableParallelism())
       void confineToOneCore(clusters.flatMap(({ members }) => members.flatMap(({ pids }) => pids)))
   }
-  const tracing = { ...options, program, withOwners, onSampled, signal }
+  const tracing = { ...options, program, withOwners: table.withOwners, onSampled, signal }
   const traced = await traceRoundTrips(clusters, tracing)
   const { unnamed } = traced
   const hasStacks = traced.clusters.some(({ trips }) =>

@@ -1,4 +1,4 @@
-/** Applies the instruments to running clusters. Two that would disturb each other get different clusters, or take turns. */
+/** Applies the instruments to running clusters. Two that would disturb each other take turns. */
 
 import type { TracedProbes } from '../../../analysis/records/explanation.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
@@ -26,23 +26,29 @@ export type Question = {
   readonly tail?: Tail | undefined
   /** The rise of the median RTT. The profile then has the typical round trips too. */
   readonly delayS?: number | undefined
-  /** The members' CPU use rose by about that delay, so it is no wait. */
-  readonly isWork?: boolean
+  /** The timing has shown no change, so no function needs naming, and there is no profile. */
+  readonly isUnchanged?: boolean | undefined
+  /** A timed regression stands whether or not a side leaks, so no further cluster starts for that. */
+  readonly ignoresGrowth?: boolean | undefined
 }
 
 export type Session = Question & {
+  /** The members' CPU use rose by about `delayS`, so that is no wait. */
+  readonly isWork: boolean
+  /** A JIT compiler may still be busy. */
+  readonly isYoung: boolean
   readonly programs: readonly MeasuredProgram[]
   readonly table: StackTable
   readonly warnings: Finding[]
   /** The CPU use of one cluster, where 1 is one busy core. */
   readonly cores: number
-  /** The probes of one side's profiled clusters together. 0 if that is unknown. */
+  /** The probes of one side's clusters together. 0 if that is unknown. */
   readonly probesPerS: number
   readonly note: (text: string) => void
   readonly signal: AbortSignal
 }
 
-/** `probes` is in the order of the profiled clusters. */
+/** `probes` is in the order of the clusters. */
 export type Readings = {
   readonly tools: readonly Reading[]
   readonly probes?: readonly TracedProbes[] | undefined
@@ -54,36 +60,37 @@ const WATCH = { cycles: 320, ms: { min: 3000, max: 7000 } }
 /** A profiler has stopped sampling this long after it was told to. */
 const PROFILER_STOP_MS = 300
 
-/** `profiled` and `counted` are the same clusters, or have none in common. */
 export async function readClusters(
   session: Session,
-  profiled: readonly HeldCluster[],
-  counted: readonly HeldCluster[],
+  clusters: readonly HeldCluster[],
 ): Promise<Readings> {
-  const { tail, delayS, isWork, probesPerS, signal } = session
-  const usualMs = clamp((1000 * WATCH.cycles) / probesPerS, WATCH.ms)
+  const { tail, delayS, isUnchanged, isWork, isYoung, probesPerS, signal } = session
+  const members = clusters.flatMap((cluster) => cluster.members)
+  const usualMs = isUnchanged ? WATCH.ms.min : clamp((1000 * WATCH.cycles) / probesPerS, WATCH.ms)
   const tripsMs = delayS ? typicalProbesMs(delayS, probesPerS, isWork) : undefined
   const count = async (): Promise<Reading> => {
-    const members = counted.flatMap((cluster) => cluster.members)
     const durationMs = Math.min(usualMs, tripsMs ?? usualMs)
     const reading = countSyscalls({ members, durationMs, signal })
     const calls = await readOrWarn(session, 'system calls', reading)
-    await Promise.all(counted.map((cluster) => cluster.settle(signal)))
+    await Promise.all(clusters.map((cluster) => cluster.settle(signal)))
     return calls
+  }
+  if (isUnchanged) {
+    const messages = clusters.map((cluster) => countMessages(cluster, usualMs, signal))
+    return { tools: await allEnded([count(), ...messages]) }
   }
   if (tail !== undefined) {
     const tools = [await count()]
-    const probes = await traceSlowProbes(profiled, tail, session).catch((error: unknown) =>
+    const probes = await traceSlowProbes(clusters, tail, session).catch((error: unknown) =>
       warnOfInstrument(session, 'the stacks of slow probes', error),
     )
     return { tools, probes }
   }
   const sample = (onSampled?: () => void): Promise<Readings> =>
-    sampleWork(session, profiled, tripsMs ?? usualMs, onSampled)
+    sampleWork(session, clusters, tripsMs ?? usualMs, onSampled)
   let calls: Promise<Reading>
   let work: Promise<Readings>
-  if (profiled !== counted) [calls, work] = [count(), sample()]
-  else if (hasJit(profiled)) {
+  if (isYoung && members.some(({ pid }) => ['node', 'jvm'].includes(runtimeOf(pid)))) {
     // The compiler has this time to finish before the profile.
     calls = count()
     work = calls.then(() => sample())
@@ -96,11 +103,6 @@ export async function readClusters(
   await Promise.allSettled([calls, work])
   const { tools, probes } = await work
   return { tools: [await calls, ...tools], probes }
-}
-
-function hasJit(clusters: readonly HeldCluster[]): boolean {
-  const members = clusters.flatMap((cluster) => cluster.members)
-  return members.some(({ pid }) => ['node', 'jvm'].includes(runtimeOf(pid)))
 }
 
 /** The functions, instructions and messages of the same members, none of which needs to stop them. */
@@ -119,11 +121,12 @@ async function sampleWork(
     const isOneRuntime = profilers.size === 1
     if (delayS && isOneRuntime) {
       // Without the typical round trips, a profile and the times of system calls still explain a slowdown.
-      const traced = await traceTypicalProbes(clusters, delayS, durationMs, session).catch(
-        (error: unknown) => {
-          if (signal.aborted || !(error instanceof UserError)) throw error
-        },
-      )
+      const traced = await traceTypicalProbes(clusters, delayS, durationMs, {
+        ...session,
+        onSampled,
+      }).catch((error: unknown) => {
+        if (signal.aborted || !(error instanceof UserError)) throw error
+      })
       probes = traced?.probes
       if (traced?.work) return traced.work
     }

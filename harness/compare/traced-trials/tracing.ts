@@ -1,13 +1,9 @@
-/**
- * Collects system calls, profiles, messages and memory from the clusters of a comparison. A timed round lends its clusters after its
- * window, so no tool affects a timing, and no cluster starts for a tool. `untimed-round.ts` supplies them where that is impossible.
- */
+/** Collects system calls, profiles, messages and memory from the untimed clusters of a comparison. */
 import { mean, median } from 'simple-statistics'
 import type {
   Explanation,
   MemberTrial,
   TracedProbes,
-  UntimedTrial,
 } from '../../../analysis/records/explanation.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
@@ -26,19 +22,21 @@ import { MemoryWatch } from './memory-watch.ts'
 import { notComparedWarning, type Question, readClusters } from './read-clusters.ts'
 
 /** A cluster from the opening of its window. */
-export type Lent = {
+type Lent = {
+  readonly openedAtMs: number
   readonly trial: BlockTrial
   readonly window: OpenWindow
   readonly memory: MemoryWatch
   readonly meter: CpuMeter
 }
 
-export const TRACING_ACTIVITY = 'Tracing and profiling both sides'
 export const ALL_INSTRUMENTS = 'functions, system calls, messages and memory growth'
 /** A change counts only if it repeats in independent clusters. */
 export const BLOCKS_NEEDED = 2
-/** More members would overload the machine, but each tool gets the blocks that it needs. */
-const MEMBERS_PER_TOOL_MAX = 32
+/** The added CPU time for each probe, as a multiple of the delay. A wait costs a little too, and much more is work beside the probes. */
+const WORK = { min: 0.75, max: 2 }
+/** By then, a JIT compiler has dealt with the path of a probe. */
+const YOUNG_MS = 3000
 /** The longest time for one group of clusters, and for its tools to stop after that. */
 const READING_MS = { max: 120_000, grace: 5000 }
 /** The tools might have found a regression, so this denies the ✓. */
@@ -50,14 +48,10 @@ export const CUT_SHORT: Finding = {
 
 export class Tracing implements Disposable {
   readonly warnings: Finding[] = []
-  /** How the timed clusters behaved under the tools. */
-  readonly trials: UntimedTrial[] = []
-  /** That of the first clusters, because all must be read in the same way. */
-  question: Question | undefined
+  /** All clusters are read in the same way. */
+  readonly question: Promise<Question>
   /** Go's usual heap grows whether or not it leaks, so its memory is read in clusters with a small one. */
   needsSmallHeaps = false
-  isReading = false
-  spentMs = 0
   readonly #sides: Pick<Sides, 'builds'>
   readonly #note: (text: string) => void
   readonly #table: StackTable
@@ -69,8 +63,14 @@ export class Tracing implements Disposable {
   /** It is measured once, so that all clusters are profiled at the same frequency. */
   #cores: number | undefined
   #hasFailed = false
+  #isOfTail = false
 
-  constructor(sides: Pick<Sides, 'builds'>, note: (text: string) => void) {
+  constructor(
+    sides: Pick<Sides, 'builds'>,
+    question: Promise<Question>,
+    note: (text: string) => void,
+  ) {
+    this.question = question
     this.#sides = sides
     this.#note = note
     this.#table = new StackTable(SIDES.map((side) => sides.builds[side].program.name))
@@ -83,6 +83,7 @@ export class Tracing implements Disposable {
   open(trial: BlockTrial, window: OpenWindow): Lent {
     const memory = this.#watches.use(new MemoryWatch(trial.arm, window))
     return {
+      openedAtMs: performance.now(),
       trial,
       window,
       memory,
@@ -90,19 +91,12 @@ export class Tracing implements Disposable {
     }
   }
 
-  /**
-   * Resolves when the cluster is no longer needed. Those of one rendezvous share the tools, because perf's buffers are limited.
-   * If `ask` returns no question, they are not read.
-   */
-  async read(
-    lent: Lent,
-    partner: Partner | undefined,
-    ask: (all: readonly Lent[]) => Question | undefined,
-  ): Promise<void> {
+  /** Resolves when the cluster is no longer needed. Those of one rendezvous share the tools, because perf's buffers are limited. */
+  async read(lent: Lent, partner: Partner | undefined): Promise<void> {
     const group = getOrInsert(this.#groups, partner?.neighbourhood ?? lent, () => ({ lent: [] }))
     group.lent.push(lent)
     await partner?.meet('held')
-    group.reading ??= this.#readGroup(group.lent, ask(group.lent))
+    group.reading ??= this.#readGroup(group.lent)
     await group.reading
   }
 
@@ -114,20 +108,6 @@ export class Tracing implements Disposable {
     this.needsSmallHeaps &&= !SIDES.every((side) => this.#countWithMemory(side) >= BLOCKS_NEEDED)
   }
 
-  /** For clusters whose round is set aside, because they ran under the wrong conditions. */
-  forget(): void {
-    for (const side of SIDES) {
-      this.#clusters[side] = []
-      this.#probes[side] = []
-      this.#traced[side] = 0
-    }
-    this.warnings.length = 0
-    this.trials.length = 0
-    this.question = undefined
-    this.#cores = undefined
-    this.#hasFailed = false
-  }
-
   explanation(): Explanation {
     const { base, candidate } = this.#probes
     const probes = { base: pooled(base), candidate: pooled(candidate) }
@@ -136,7 +116,7 @@ export class Tracing implements Disposable {
     return {
       schemaVersion: 1,
       ...this.#clusters,
-      ...(hasProbes && (this.question?.tail ? { probes } : { typicalProbes })),
+      ...(hasProbes && (this.#isOfTail ? { probes } : { typicalProbes })),
       frames: this.#table.frames,
       stacks: this.#table.stacks,
       warnings: [...new Map(this.warnings.map((one) => [one.message, one])).values()],
@@ -152,19 +132,15 @@ export class Tracing implements Disposable {
   }
 
   /** A tool that fails or hangs costs only the explanation. */
-  async #readGroup(group: readonly Lent[], question: Question | undefined): Promise<void> {
-    if (question === undefined) return
-    const startedAtMs = performance.now()
+  async #readGroup(group: readonly Lent[]): Promise<void> {
     const stopped = AbortSignal.any(group.map(({ window }) => window.signal))
     const signal = AbortSignal.any([stopped, AbortSignal.timeout(READING_MS.max)])
-    this.question ??= question
-    this.isReading = true
     try {
       const overdue = Promise.withResolvers<void>()
       // A busy network may never answer a request, which no signal ends.
       const giveUp = (): unknown => setTimeout(overdue.reject, READING_MS.grace).unref()
       using _abort = onAbort(signal, giveUp)
-      await Promise.race([this.#readBlocks(blocksOf(group), signal), overdue.promise])
+      await Promise.race([this.#readClusters(inWholeBlocks(group), signal), overdue.promise])
     } catch (error) {
       if (stopped.aborted) return
       const advice = error instanceof UserError ? error.suggestion : undefined
@@ -175,35 +151,33 @@ export class Tracing implements Disposable {
       this.#hasFailed = true
     } finally {
       for (const { memory } of group) memory[Symbol.dispose]()
-      this.isReading = false
-      this.spentMs += performance.now() - startedAtMs
     }
   }
 
-  async #readBlocks(blocks: readonly Lent[][], signal: AbortSignal): Promise<void> {
-    const [profiled, counted] = shareOut(blocks)
-    const used = [...new Set([...profiled, ...counted])]
+  async #readClusters(used: readonly Lent[], signal: AbortSignal): Promise<void> {
     if (used.length === 0) return
+    signal.throwIfAborted()
     const clusters = await Promise.all(used.map(({ window }) => heldCluster(window.members)))
-    const toProfile = clusters.slice(0, profiled.length)
-    const toCount = counted === profiled ? toProfile : clusters.slice(profiled.length)
-    const { tail } = this.question ?? {}
+    const question = await this.question
+    this.#isOfTail = question.tail !== undefined
     const isGo = clusters.some(({ members }) => members.some(({ pid }) => runtimeOf(pid) === 'go'))
     this.needsSmallHeaps ||= isGo && this.#countWithMemory('base') < BLOCKS_NEEDED
     this.#cores ??= mean(used.map(({ meter }) => meter.cores ?? 0))
     const rates = used.map(({ window }) => window.glimpse().samplesPerS)
     const session = {
-      ...this.question,
+      ...question,
+      isWork: isWork(used, question.delayS),
+      isYoung: used.some(({ openedAtMs }) => performance.now() - openedAtMs < YOUNG_MS),
       programs: SIDES.map((side) => this.#sides.builds[side].program),
       table: this.#table,
       warnings: this.warnings,
       cores: this.#cores,
-      probesPerS: median(rates) * Math.max(BLOCKS_NEEDED, profiled.length / SIDES.length),
+      probesPerS: median(rates) * BLOCKS_NEEDED,
       note: this.#note,
       signal,
     }
-    const { tools, probes } = await readClusters(session, toProfile, toCount)
-    const watches = isGo || tail ? [] : counted.map(({ memory }) => memory)
+    const { tools, probes } = await readClusters(session, clusters)
+    const watches = isGo || question.tail ? [] : used.map(({ memory }) => memory)
     await MemoryWatch.settle(watches, signal)
     signal.throwIfAborted()
     const broken = used.filter(({ window }) => window.members.conduct().exits?.length)
@@ -214,26 +188,28 @@ export class Tracing implements Disposable {
         return Object.assign({}, series && { memory: series }, ...tools.map((one) => one(member)))
       })
       this.#clusters[arm].push(members)
-      if (at < profiled.length) this.#traced[arm]++
+      this.#traced[arm]++
       if (probes?.[at]) this.#probes[arm].push(probes[at])
     })
   }
 }
 
 /** Where sides take turns, a block has one cluster. Otherwise a block that has lost one is left out. */
-function blocksOf(group: readonly Lent[]): Lent[][] {
+function inWholeBlocks(group: readonly Lent[]): readonly Lent[] {
+  if (group.length === 1) return group
   const ordered = group.toSorted((one, other) => one.trial.block - other.trial.block)
   const blocks = [...Map.groupBy(ordered, ({ trial }) => trial.block).values()]
-  return group.length === 1 ? blocks : blocks.filter(({ length }) => length === SIDES.length)
+  return blocks.filter(({ length }) => length === SIDES.length).flat()
 }
 
-/** The clusters to profile, and those whose system calls and memory are read. They are the same, if there are too few to divide. */
-function shareOut(blocks: readonly Lent[][]): [Lent[], Lent[]] {
-  const members = SIDES.length * (blocks[0]?.[0]?.trial.options.nodes ?? 1)
-  const each = Math.max(BLOCKS_NEEDED, Math.min(blocks.length / 2, MEMBERS_PER_TOOL_MAX / members))
-  const count = Math.floor(each)
-  const profiled = blocks.slice(0, count).flat()
-  return [profiled, blocks.length < 2 * count ? profiled : blocks.slice(count, 2 * count).flat()]
+/** Whether the candidate's further CPU use accounts for the delay. */
+function isWork(clusters: readonly Lent[], delayS = 0): boolean {
+  const { base, candidate } = Object.groupBy(clusters, ({ trial }) => trial.arm)
+  if (!base || !candidate) return false
+  const coresOf = (side: readonly Lent[]): number => mean(side.map(({ meter }) => meter.cores ?? 0))
+  const probesPerS = mean(candidate.map(({ window }) => window.glimpse().samplesPerS))
+  const ratio = (coresOf(candidate) - coresOf(base)) / probesPerS / delayS
+  return ratio > WORK.min && ratio < WORK.max
 }
 
 function pooled(clusters: readonly TracedProbes[]): TracedProbes {

@@ -1,7 +1,4 @@
-/**
- * A round whose window belongs to the tools. It serves where no timed cluster can: after scenarios, counts or a bisection, for sides
- * that take turns, for a cause that only the verdict asks about, and for the memory of Go.
- */
+/** A round whose window belongs to the tools. */
 import { basename, join } from 'node:path'
 import { failedRunOf, whyVoid, wrongViewIn } from '../../../analysis/judgement/failures/conduct.ts'
 import { describeExits, lastLinesOf } from '../../../analysis/judgement/failures/member-exits.ts'
@@ -12,7 +9,7 @@ import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { clamp } from '../../../analysis/statistics/clamp.ts'
 import { OUTPUT_FILE } from '../../cluster/processes/member-output.ts'
 import type { ToolLaunch } from '../../cluster/processes/tool-launch.ts'
-import { type Context, runPlan } from '../../measurements/experiment/engine.ts'
+import { type Context, type Plan, runPlan } from '../../measurements/experiment/engine.ts'
 import { clusterExecutor } from '../../measurements/experiment/executors.ts'
 import { SIDES, type SideName } from '../../measurements/side-names.ts'
 import type { Partner } from '../../run/rendezvous.ts'
@@ -28,7 +25,7 @@ export type TracedSides = Sides & {
   readonly set: { readonly seed: number }
 }
 
-export type UntimedRound = {
+export type UntimedRound = Pick<Plan<BlockTrial>, 'watch'> & {
   /** Ends the names of its runs. */
   readonly suffix?: string
   readonly launches: Readonly<Record<SideName, ToolLaunch>>
@@ -89,6 +86,7 @@ export async function runUntimedRound(
       tracesDir,
       reuses: false,
       neverGivesUp: true,
+      watch: round.watch,
       observe: (trial, { partner }) => ({
         async timing(window) {
           windows.set(trial, window)
@@ -118,11 +116,7 @@ export async function runUntimedRound(
 }
 
 /** What counts against a cluster that was under the tools. */
-export function trialOf(
-  name: string,
-  { arm, options }: BlockTrial,
-  conduct: Conduct,
-): UntimedTrial {
+function trialOf(name: string, { arm, options }: BlockTrial, conduct: Conduct): UntimedTrial {
   const failure = failedRunOf(name, conduct)
   const { exits = [] } = failure ?? {}
   const dropped = wrongViewIn(conduct)?.message

@@ -1,30 +1,17 @@
-/** Lends a run's members to its observer, which may end the window, and attach tools to them afterwards. */
+/** Lends a run's members to its observer, which ends the window, and may attach tools to them. */
 import { sum } from 'simple-statistics'
 import { TOO_FEW_MESSAGES } from '../../../analysis/metrics/inference/cycles-by-time.ts'
 import { REPORT_MS_MAX } from '../../cluster/processes/process-cluster.ts'
 import type { StartedCluster } from '../../cluster/start-cluster.ts'
 import type { Glimpse, OpenWindow } from '../run-options.ts'
 import type { Run } from '../run-state.ts'
-import type { PacketsRecorder } from './packets.ts'
 import type { Members, Recorder } from './recorder.ts'
 
-export function lendingRecorder(run: Run, packets: PacketsRecorder | undefined): Recorder {
+export function lendingRecorder(run: Run): Recorder {
   const { observer } = run.plan
   return {
-    begin: (members) => observer?.opened?.(windowOf(run, members, run.stop)),
     async extend(members, signal) {
       await observer?.timing?.(windowOf(run, members, signal))
-    },
-    async explain(members) {
-      if (observer?.hold === undefined || members.formation?.problem) return
-      packets?.conclude()
-      run.isTraced = true
-      try {
-        await observer.hold(windowOf(run, members, run.stop))
-      } finally {
-        run.packetObserver?.stopReporting()
-        run.isTraced = false
-      }
     },
   }
 }

@@ -93,7 +93,7 @@ export function recordersFor(run: Run): Recorder[] {
     roundTrips,
     nextComparisonRecorder(run),
     viewsRecorder(run, packets),
-    lendingRecorder(run, packets),
+    lendingRecorder(run),
     { drain: async () => await options.program.confirmFiles?.() },
     // Network conditions also apply during the warm-up, where they explain deaths.
     isReal && options.weather === undefined && earlyDeathsRecorder(run),
