@@ -1,5 +1,4 @@
 /** Formats metric values and their changes for display. Every report that shows metrics uses these functions. */
-import { MARGINS } from '../judgement/margins.ts'
 import type { MetricComparison, Spread } from '../records/comparison.ts'
 import type { Quantity, SeriesOfMetric } from '../records/quantity.ts'
 import {
@@ -166,9 +165,8 @@ export function boundClause(metric: MetricComparison, [low, high]: Interval): st
 /** Where a few microseconds are more than the usual share, they are what a bound is about. */
 export function boundText(metric: MetricComparison, change: number): string {
   const { bound, baseLevel } = metric
-  const { share } = MARGINS.rttBound
   const amount = amountText(metric, change)
-  const isOfAmount = bound && baseLevel && bound.limit > share && change > share
+  const isOfAmount = bound && baseLevel && bound.limit > bound.share && change > bound.share
   return isOfAmount ? `${formatDuration(change * baseLevel)} (${amount})` : amount
 }
 

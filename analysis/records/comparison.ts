@@ -86,10 +86,12 @@ const compareOptions = readonlyObject({
   sequential: readonlyObject({ looks: z.array(z.number()).readonly() }).optional(),
   /** Primary metrics that affect the verdict if they changed, but do not have to be shown equivalent. */
   bounded: z.array(metricId).readonly().optional(),
-  /** Set if a ✓ need only rule out this `share` of RTT p50, or 20 µs. `alpha` is one-sided, and `blockS` the time that a block took. */
+  /** Set if a ✓ need only rule out this `share` of RTT p50, or 20 µs. */
   bound: readonlyObject({
     share: z.number(),
-    alpha: z.number(),
+    /** The measurement was to end at its second look, unless something hinted at a change. */
+    isShort: z.boolean(),
+    /** The time that a block took. */
     blockS: z.number().optional(),
   }).optional(),
 })
@@ -163,7 +165,9 @@ const metricComparison = readonlyObject({
   margin: z.number(),
   /** The slowdown that a ✓ must rule out, if that is not the margin, and the one that is ruled out. Both are on that scale. */
   bound: readonlyObject({
+    /** It exceeds `share` where 20 µs are more than that. */
     limit: z.number(),
+    share: z.number(),
     reached: z.number(),
     /** The blocks with which a new measurement would probably reach the limit. */
     blocksNeeded: z.number(),

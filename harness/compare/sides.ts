@@ -97,7 +97,7 @@ export type ComparedSides = {
   readonly plannedBlocks?: number
   readonly plan?: Pick<
     MeasuredBlocks,
-    'id' | 'sequential' | 'options' | 'criteria' | 'blockMs' | 'stopped' | 'lastRun'
+    'id' | 'sequential' | 'options' | 'criteria' | 'msPerBlock' | 'stopped' | 'lastRun'
   >
   /** Both sides are the same build, as in an A/A test. */
   readonly isSelf: boolean

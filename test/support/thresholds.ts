@@ -10,8 +10,9 @@ export function threshold(
   answer: (value: number) => unknown,
   answers: Readonly<Record<number, unknown>>,
 ): void {
-  test(name, () => {
-    const actual = Object.keys(answers).map((value) => [value, answer(Number(value))])
+  test(name, async () => {
+    const actual = []
+    for (const value of Object.keys(answers)) actual.push([value, await answer(Number(value))])
     assert.deepEqual(Object.fromEntries(actual), answers)
   })
 }

@@ -7,17 +7,23 @@ import { MARGINS } from '../../judgement/margins.ts'
 import type { CompareOptions, MetricComparison } from '../../records/comparison.ts'
 import { studentTQuantile } from '../../statistics/student-t.ts'
 import { meanOfBlocks } from './block-weights.ts'
+import { ALPHA } from './compare-metric.ts'
 import type { MetricEstimate } from './judge.ts'
 
 /** An estimate of this many margins is a hint, if its interval of this coverage excludes zero. */
 const HINT = { margins: 0.7, coverage: 0.8 }
+/**
+ * The bound is one-sided, at the level that each look has for a change. A short measurement seldom has more than two looks, so those
+ * get this level. A slowdown as large as the bound then gets a ✓ at any look in at most 5 % of the tries.
+ */
+const EARLY_ALPHA = 0.02
 /** For the blocks that would decide: the one-sided level of a long measurement's looks, and the chance of a ✓. */
 const LONG = { alpha: 0.01, power: 0.8 }
 
 /** Undefined for a metric whose bound is its margin. */
 export function boundOf(
   metric: Pick<MetricEstimate, 'metric' | 'role' | 'scale' | 'unit' | 'baseLevel' | 'blocks'>,
-  { bound }: CompareOptions,
+  { bound, sequential, alpha = ALPHA }: CompareOptions,
 ): MetricComparison['bound'] {
   const { role, scale, unit, baseLevel, blocks } = metric
   const isBounded = metric.metric === 'rtt.p50' && role === 'primary' && scale === 'ratio'
@@ -25,11 +31,14 @@ export function boundOf(
   const { mean, error, degrees } = meanOfBlocks(metric)
   const ofAmount = unit === 'seconds' && baseLevel ? MARGINS.rttBound.amountS / baseLevel : 0
   const limit = Math.max(bound.share, ofAmount)
+  const isEarly = bound.isShort && blocks.length <= (sequential?.looks[1] ?? Infinity)
+  const level = isEarly ? EARLY_ALPHA : alpha
   // A new measurement owes nothing to this estimate, so it is planned for no change.
   const errors = probit(1 - LONG.alpha) + probit(LONG.power)
   return {
     limit,
-    reached: Math.expm1(mean + studentTQuantile(1 - 2 * bound.alpha, degrees) * error),
+    share: bound.share,
+    reached: Math.expm1(mean + studentTQuantile(1 - 2 * level, degrees) * error),
     blocksNeeded: Math.ceil(blocks.length * ((errors * error) / Math.log1p(limit)) ** 2),
   }
 }

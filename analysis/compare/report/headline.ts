@@ -299,7 +299,7 @@ function unreachedBound(metric: MetricComparison, { options }: Comparison): Stat
   const [reached, limit] = [bound.reached, bound.limit].map((one) => boundText(metric, one))
   const blocks = Math.max(bound.blocksNeeded, 2 * metric.blocks.length, BLOCKS_MIN)
   return {
-    result: `${title} shows no change, but may be up to ${reached} slower, and a ✓ must rule out ${limit}`,
+    result: `${title} shows no change, but may be up to ${reached} slower, and ${limit} must be ruled out`,
     nextStep: `--budget ${Math.ceil((blocks * blockS) / 60)}m should decide`,
     details: [],
   }

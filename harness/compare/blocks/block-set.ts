@@ -119,7 +119,7 @@ const blockSet = z.object({
     })
     .optional(),
   /** The time of the last round, divided by its blocks. */
-  blockMs: z.number().optional(),
+  msPerBlock: z.number().optional(),
   /** The most blocks that measure at the same time. Default: 1. */
   blocksAtOnce: z.number().int().positive().optional(),
   /**

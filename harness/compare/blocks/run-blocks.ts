@@ -212,7 +212,7 @@ export class BlockRunner {
       this.#measured.rounds++
       this.#measured.blocks += fresh.length
       this.#learnPace(round)
-      if (set.criteria?.bound) set.blockMs = Math.round(this.lastRoundMs / fresh.length)
+      if (set.criteria?.bound) set.msPerBlock = Math.round(this.lastRoundMs / fresh.length)
     }
     await writeStored(folder, BLOCKS_FILE, set)
     this.#warnOfMissingRtt(blocks)

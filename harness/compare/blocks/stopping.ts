@@ -1,4 +1,8 @@
-import { ALPHA } from '../../../analysis/compare/metrics/compare-metric.ts'
+/**
+ * When timing ends: at a verdict, when its time budget is spent, or when blocks keep being lost. A short measurement also ends when
+ * nothing hints at a change. The calibration tests of this file check the error rates.
+ */
+
 import { hasLargeChange } from '../../../analysis/compare/metrics/compare-sides.ts'
 import { BLOCKS_MIN, DEFAULT_MARGIN } from '../../../analysis/compare/metrics/judge.ts'
 import {
@@ -39,14 +43,10 @@ const DEFAULT_BLOCKS_MIN = FIRST_LOOK + 2
 /** Allows for starting and stopping the members of a long run. */
 const SETUP_FACTOR = 1.5
 const BLOCKS_MAX = 1000
-/**
- * A short measurement has two looks, and four while a median hints at a change. It begins no round that would end after these times.
- * At the one-sided level of each look, a slowdown as large as the bound gets a ✓ in at most 5 % of the tries.
- */
+/** A short measurement has two looks, and four while a median hints at a change. It begins no round that would end after these times. */
 const SHORT = {
   unhinted: { looks: 2, ms: 50_000 },
   hinted: { looks: 4, ms: 70_000 },
-  boundAlpha: 0.025,
 }
 /** A stage of `compare --all` that looks worse may exceed its budget by this much of the time that the deadline keeps spare. */
 const SPARE_MS = 120_000
@@ -118,15 +118,16 @@ export function nextRoundSize(
 
 /** Returns the comparison options that follow from the measurement's design, such as its significance level. */
 export function designOptions(
-  set: Partial<Pick<BlockSet, 'sequential' | 'options' | 'criteria' | 'blockMs'>>,
+  set: Partial<Pick<BlockSet, 'sequential' | 'options' | 'criteria' | 'msPerBlock'>>,
   primary: readonly string[] | undefined,
   bound?: number,
 ): Pick<CompareOptions, 'alpha' | 'sequential' | 'bounded' | 'bound'> {
-  const { sequential, options, criteria, blockMs } = set
+  const { sequential, options, criteria, msPerBlock } = set
   const share = bound && criteria?.bound
-  const alpha = isShort(set) ? SHORT.boundAlpha : (sequential?.alpha ?? ALPHA)
   return {
-    ...(share && { bound: { share, alpha, ...(blockMs && { blockS: blockMs / 1000 }) } }),
+    ...(share && {
+      bound: { share, isShort: isShort(set), ...(msPerBlock && { blockS: msPerBlock / 1000 }) },
+    }),
     ...(sequential?.alpha !== undefined && {
       alpha: sequential.alpha,
       sequential: { looks: sequential.looks },

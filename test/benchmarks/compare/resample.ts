@@ -14,8 +14,9 @@ import {
   readBlocks,
   storedPlan,
 } from '../../../harness/compare/blocks/block-set.ts'
-import { designOptions, reasonToStop } from '../../../harness/compare/blocks/stopping.ts'
+import { designOptions } from '../../../harness/compare/blocks/stopping.ts'
 import { measuredSides } from '../../../harness/compare/sides.ts'
+import { reasonAfter } from '../../support/stopping.ts'
 
 const RESAMPLES = 1000
 
@@ -37,13 +38,7 @@ export async function resample(folders: readonly string[]): Promise<string> {
     for (const one of shuffle(pool, random)) {
       const swapped = random() < 0.5 && { base: one.candidate, candidate: one.base }
       blocks.push({ ...one, ...swapped, block: blocks.length + 1 })
-      if (
-        reasonToStop(
-          { ...set, seed },
-          { blocks, failures: template.failures, elapsedMs: 0, blockMs: 0 },
-        )
-      )
-        break
+      if (await reasonAfter({ ...set, seed }, { blocks, failures: template.failures })) break
     }
     const { base, candidate } = measuredSides({ ...template, blocks })
     const judged = compareSides(
@@ -55,7 +50,7 @@ export async function resample(folders: readonly string[]): Promise<string> {
         seed,
         normalizeBy: 'none',
         design: 'interleaved',
-        ...designOptions(set, undefined),
+        ...designOptions(set, undefined, set.criteria?.bound),
       },
       {},
     )

@@ -7,10 +7,10 @@ import { countFailures } from '../../../analysis/judgement/failures/run-failures
 import { heldExchange } from '../../../analysis/judgement/findings/held-exchange.ts'
 import { decideRun } from '../../../analysis/run/report/run-verdict.ts'
 import { seededRandom } from '../../../analysis/statistics/seeded-random.ts'
-import { reasonToStop } from '../../../harness/compare/blocks/stopping.ts'
 import { judgeComparison } from '../../../harness/compare/judge-sides.ts'
 import { measuredSides } from '../../../harness/compare/sides.ts'
 import { sampleRun } from '../../support/sample-run.ts'
+import { reasonAfter } from '../../support/stopping.ts'
 import { times } from '../../support/thresholds.ts'
 
 const { record: SAMPLE } = sampleRun({ agents: 2, durationS: 2 })
@@ -165,7 +165,7 @@ test('a run says that every probe was answered only if none is unaccounted for',
   assert.deepEqual(claims, [true, true, false, false, false])
 })
 
-test('lost replies and replies of another type end the timing, although the RTT is open', () => {
+test('lost replies and replies of another type end the timing, although the RTT is open', async () => {
   const reasonWith = (candidate) => {
     const blocks = times(BLOCKS, (block) => ({
       block,
@@ -175,9 +175,9 @@ test('lost replies and replies of another type end the timing, although the RTT 
       candidate: run({ ...candidate, time: block % 2 ? 2 : 0.5 }),
     }))
     const set = { ...SET, planned: 40, sequential: { looks: [BLOCKS, 40], alpha: 0.02 } }
-    return reasonToStop(set, { blocks, failures: SET.failures, elapsedMs: 0, blockMs: 1 })
+    return reasonAfter(set, { blocks, failures: SET.failures, elapsedMs: 0, blockMs: 1 })
   }
-  assert.deepEqual([{}, { lost: 10 }, { reply: REFUSAL }].map(reasonWith), [
+  assert.deepEqual(await Promise.all([{}, { lost: 10 }, { reply: REFUSAL }].map(reasonWith)), [
     undefined,
     'decided',
     'decided',

@@ -10,10 +10,10 @@ import { renderMarkdown } from '../../../analysis/documents/render/markdown.ts'
 import { countFailures } from '../../../analysis/judgement/failures/run-failures.ts'
 import { parseComparison } from '../../../analysis/records/comparison.ts'
 import { seededRandom } from '../../../analysis/statistics/seeded-random.ts'
-import { reasonToStop } from '../../../harness/compare/blocks/stopping.ts'
 import { judgeComparison } from '../../../harness/compare/judge-sides.ts'
 import { measuredSides } from '../../../harness/compare/sides.ts'
 import { sampleRun } from '../../support/sample-run.ts'
+import { reasonAfter } from '../../support/stopping.ts'
 import { times } from '../../support/thresholds.ts'
 
 const { record: SAMPLE } = sampleRun({ agents: 2, durationS: 2 })
@@ -193,11 +193,13 @@ describe('runs without an RTT', () => {
     assert.equal(summary.split('xEncrypted').length, 2)
   })
 
-  test('end as soon as their CPU use is shown to be worse, or not to be', () => {
+  test('end as soon as their CPU use is shown to be worse, or not to be', async () => {
     const reasonFor = (timing) =>
-      reasonToStop(SET, { ...SET, blocks: blocksOf(timing, ofProgram), elapsedMs: 0, blockMs: 1 })
+      reasonAfter(SET, { ...SET, blocks: blocksOf(timing, ofProgram), elapsedMs: 0, blockMs: 1 })
     assert.deepEqual(
-      [{ cpu: 1.5 }, {}, { cpu: 0.98, spread: 0.06 }, { spread: 0.2 }].map(reasonFor),
+      await Promise.all(
+        [{ cpu: 1.5 }, {}, { cpu: 0.98, spread: 0.06 }, { spread: 0.2 }].map(reasonFor),
+      ),
       ['decided', 'decided', 'decided', undefined],
     )
   })

@@ -55,7 +55,7 @@ async function compare(context, options = {}) {
 
 async function compareIn(out, context, options = {}) {
   const session = { signal: context.signal, experimentContext: async () => context }
-  const outcome = await performCompare(SIDES, { out: out.path, ...options }, session)
+  const outcome = await performCompare(SIDES, { out: out.path, margin: '5%', ...options }, session)
   return { ...outcome, set: (await storedPlan('latest', `${out.path}/results`)).set }
 }
 

@@ -64,3 +64,9 @@ for (const [name, blocks, options, expected] of [
     assert.deepEqual(after(blocks, options), expected)
   })
 }
+
+test('a first round that has overloaded the machine is repeated with half of its blocks', () => {
+  const round = { blocks: [], endedBy: 'overload' }
+  const tried = { choice: { blocksMax: 16 }, pairing: { runOptions: { isDuet: true } }, round }
+  assert.equal(refit({ ...tried, admitted: 4 }).choice.blocksMax, 2)
+})

@@ -5,22 +5,17 @@ import { withDecision } from '../../../../analysis/compare/report/comparison-ver
 import { countFailures } from '../../../../analysis/judgement/failures/run-failures.ts'
 import { METRICS } from '../../../../analysis/metrics/catalogue.ts'
 import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
-import { planWithin, reasonToStop } from '../../../../harness/compare/blocks/stopping.ts'
-import { judgeComparison } from '../../../../harness/compare/judge-sides.ts'
-import { measuredSides } from '../../../../harness/compare/sides.ts'
+import { planWithin } from '../../../../harness/compare/blocks/stopping.ts'
 import { calibrate, shareOf } from '../../../support/calibration.ts'
 import { figuresOf, noisy } from '../../../support/compared-texts.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
+import { afterRound } from '../../../support/stopping.ts'
 
 const TRIALS = 100
 const { record: SAMPLE } = sampleRun({ agents: 2, durationS: 2 })
 const CRITERIA = { margin: 0.05, normalizeBy: 'none' }
 const SET = {
-  ...planWithin(undefined, 1000, false, 8),
-  seed: 1,
-  folder: '/nonexistent',
-  base: { name: 'a', checkout: 'a', commit: null },
-  candidate: { name: 'b', checkout: 'b', commit: null },
+  ...planWithin(undefined, 1000, 'growing', 8),
   options: { isSized: true, scenario: 'steady' },
   criteria: CRITERIA,
 }
@@ -51,11 +46,8 @@ async function simulate(slowdown: number, noise: number, random: () => number) {
     const blocks = all.slice(0, look)
     const none = countFailures(blocks.map(() => null))
     const failures = { base: none, candidate: none }
-    const stopped = reasonToStop(SET, { blocks, failures, elapsedMs: 0, blockMs: 1 })
-    if (stopped === undefined) continue
-    const sides = measuredSides({ ...SET, blocks, failures, stopped })
-    const options = { ...CRITERIA, seed: 1, resultsDir: SET.folder }
-    return withDecision(await judgeComparison(sides, options))
+    const { answer, stopped } = await afterRound(SET, { blocks, failures })
+    if (stopped) return withDecision(answer)
   }
   assert.fail('the last look did not end the comparison')
 }

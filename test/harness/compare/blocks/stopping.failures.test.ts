@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { reasonToStop, shouldAbandon } from '../../../../harness/compare/blocks/stopping.ts'
+import { shouldAbandon } from '../../../../harness/compare/blocks/stopping.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
+import { reasonAfter } from '../../../support/stopping.ts'
 import { times } from '../../../support/thresholds.ts'
 
 const { record: SAMPLE } = sampleRun({ agents: 2, durationS: 2 })
@@ -26,14 +27,14 @@ for (const [name, given, reason] of [
   ['a blamed candidate', progress(0, 1, 0, 9), 'decided'],
   ['a blamed base', progress(0, 1, 9, 0), undefined],
 ] as const) {
-  test(`the reason to stop for ${name} is ${reason}`, () => {
+  test(`the reason to stop for ${name} is ${reason}`, async () => {
     const set = {
       seed: 1,
       planned: 20,
       sequential: { looks: [8, 20] },
       criteria: { primary: ['rtt.p50'] },
     }
-    assert.equal(reasonToStop(set as never, given as never), reason)
+    assert.equal(await reasonAfter(set, given), reason)
   })
 }
 

@@ -1,11 +1,8 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import {
-  designOptions,
-  planWithin,
-  reasonToStop,
-} from '../../../../harness/compare/blocks/stopping.ts'
+import { designOptions, planWithin } from '../../../../harness/compare/blocks/stopping.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
+import { reasonAfter } from '../../../support/stopping.ts'
 import { threshold, times } from '../../../support/thresholds.ts'
 
 const { record: SAMPLE } = sampleRun({ agents: 2, durationS: 2 })
@@ -29,7 +26,7 @@ function reason(count: number, p50: (block: number) => number | null, set = {}, 
     criteria: { primary: ['rtt.p50'] },
   }
   const failures = { base: NO_FAILURES, candidate: NO_FAILURES }
-  return reasonToStop(
+  return reasonAfter(
     { ...plan, ...set } as never,
     { blocks, failures, elapsedMs, blockMs: 1000 } as never,
   )
@@ -52,62 +49,63 @@ describe('a sequential comparison', () => {
     { 8000: undefined, 8001: 'budget' },
   )
 
-  test('of a slow subject ends at its first look, if the blocks beyond the budget could not decide', () => {
+  test('of a slow subject ends at its first look, if the blocks beyond the budget could not decide', async () => {
     const slow = { planned: 10, sequential: { looks: [8, 10] } }
     const nearlyEqual = (block: number) => (block % 2 ? 1.06 : 1 / 1.06)
-    assert.deepEqual([reason(8, noisy, slow), reason(8, nearlyEqual, slow)], ['budget', undefined])
+    assert.deepEqual(await Promise.all([reason(8, noisy, slow), reason(8, nearlyEqual, slow)]), [
+      'budget',
+      undefined,
+    ])
   })
 
-  test('ends at its first look if the changed code was not built', () => {
+  test('ends at its first look if the changed code was not built', async () => {
     const files = [{ path: 'member', origin: 'prebuilt', digest: 'same' }]
     const executed = { base: { code: 'old', files }, candidate: { code: 'new', files } }
-    assert.deepEqual([reason(8, noisy), reason(8, noisy, { executed })], [undefined, 'decided'])
+    assert.deepEqual(await Promise.all([reason(8, noisy), reason(8, noisy, { executed })]), [
+      undefined,
+      'decided',
+    ])
   })
 
-  test('exceeds the default budget of four minutes until it has ten blocks', () => {
+  test('exceeds the default budget of four minutes until it has ten blocks', async () => {
     assert.deepEqual(
-      [reason(9, noisy, {}, 1e6), reason(10, noisy, {}, 239_000), reason(10, noisy, {}, 239_001)],
+      await Promise.all([
+        reason(9, noisy, {}, 1e6),
+        reason(10, noisy, {}, 239_000),
+        reason(10, noisy, {}, 239_001),
+      ]),
       [undefined, undefined, 'budget'],
     )
   })
 
-  test('uses the level of its looks and the margin of its criteria', () => {
+  test('uses the level of its looks and the margin of its criteria', async () => {
     const reasonAt = (alpha) =>
       reason(8, (block) => (block % 2 ? 1.1 : 1.4), { sequential: { looks: [8], alpha } })
-    assert.deepEqual([0.05, 0.001].map(reasonAt), ['decided', undefined])
-    assert.equal(reason(8, noisy, { criteria: { primary: ['rtt.p50'], margin: 5 } }), 'decided')
+    assert.deepEqual(await Promise.all([0.05, 0.001].map(reasonAt)), ['decided', undefined])
+    assert.equal(
+      await reason(8, noisy, { criteria: { primary: ['rtt.p50'], margin: 5 } }),
+      'decided',
+    )
   })
 
-  test('is unmeasurable only if no block has any primary metric on both sides', () => {
+  test('is unmeasurable only if no block has any primary metric on both sides', async () => {
+    assert.equal(await reason(3, () => null), 'unmeasurable')
+    assert.equal(await reason(2, () => null), undefined)
+    assert.equal(await reason(3, (block) => (block === 0 ? null : 1)), undefined)
     assert.equal(
-      reason(3, () => null),
-      'unmeasurable',
-    )
-    assert.equal(
-      reason(2, () => null),
-      undefined,
-    )
-    assert.equal(
-      reason(3, (block) => (block === 0 ? null : 1)),
-      undefined,
-    )
-    assert.equal(
-      reason(3, () => null, { criteria: { primary: ['rtt.p50', 'rtt.mean'] } }),
+      await reason(3, () => null, { criteria: { primary: ['rtt.p50', 'rtt.mean'] } }),
       undefined,
     )
   })
 
-  test('with a fixed number of blocks never stops at a verdict', () => {
-    assert.equal(
-      reason(8, () => 2, { sequential: undefined }),
-      undefined,
-    )
+  test('with a fixed number of blocks never stops at a verdict', async () => {
+    assert.equal(await reason(8, () => 2, { sequential: undefined }), undefined)
   })
 })
 
 threshold(
   'a budget allows an even number of blocks, from 2 to 1,000',
-  (budgetMs) => planWithin(budgetMs, 10, true).planned,
+  (budgetMs) => planWithin(budgetMs, 10, 'atTheEnd').planned,
   {
     1: 2,
     79: 6,
@@ -125,35 +123,36 @@ test('p99 is only bounded in a sized comparison without named metrics', () => {
   )
 })
 
-test('a small regression must show again in a later round, and a large one need not', () => {
+test('a small regression must show again in a later round, and a large one need not', async () => {
   const set = { sequential: { looks: [8, 16, 20], alpha: 0.02 } }
   const once = (block) => (block < 8 ? 1.14 : 1)
   assert.deepEqual(
-    [
+    await Promise.all([
       reason(8, () => 2, set),
       reason(8, once, set),
       reason(16, once, set),
       reason(16, () => 1.14, set),
-    ],
+    ]),
     ['decided', undefined, undefined, 'decided'],
   )
 })
 
-test('a small regression that only the latest round has is not yet decided', () => {
+test('a small regression that only the latest round has is not yet decided', async () => {
   const set = { sequential: { looks: [8, 16, 20], alpha: 0.02 } }
-  assert.equal(
-    reason(16, (block) => (block < 8 ? 1.001 : 1.14), set),
-    undefined,
-  )
+  assert.equal(await reason(16, (block) => (block < 8 ? 1.001 : 1.14), set), undefined)
 })
 
 describe('a first round that is larger than the later ones', () => {
-  const planFor = (blocksAtOnce: number) => planWithin(undefined, 2500, false, blocksAtOnce, 16)
+  const planFor = (blocksAtOnce: number) => planWithin(undefined, 2500, 'growing', blocksAtOnce, 16)
 
-  test('does not confirm a small regression by its own two halves', () => {
+  test('does not confirm a small regression by its own two halves', async () => {
     const plan = planFor(8)
     assert.deepEqual(
-      plan.sequential.looks.slice(0, 2).map((count) => [count, reason(count, () => 1.14, plan)]),
+      await Promise.all(
+        plan.sequential.looks
+          .slice(0, 2)
+          .map(async (count) => [count, await reason(count, () => 1.14, plan)]),
+      ),
       [
         [16, undefined],
         [24, 'decided'],
@@ -161,15 +160,12 @@ describe('a first round that is larger than the later ones', () => {
     )
   })
 
-  test('decides a large regression at once', () => {
-    assert.equal(
-      reason(16, () => 5, planFor(4)),
-      'decided',
-    )
+  test('decides a large regression at once', async () => {
+    assert.equal(await reason(16, () => 5, planFor(4)), 'decided')
   })
 })
 
-test('without an RTT, timing waits for a gain in CPU use that it has a hint of', () => {
+test('without an RTT, timing waits for a gain in CPU use that it has a hint of', async () => {
   const run = (perAgent: number) => ({
     ...SAMPLE,
     rtt: null,
@@ -186,12 +182,16 @@ test('without an RTT, timing waits for a gain in CPU use that it has a hint of',
     }))
     const set = { seed: 1, planned: 20, sequential: { looks: [8, 20] }, criteria: {} }
     const failures = { base: NO_FAILURES, candidate: NO_FAILURES }
-    return reasonToStop(set as never, { blocks, failures, elapsedMs: 0, blockMs: 1000 } as never)
+    return reasonAfter(set as never, { blocks, failures, elapsedMs: 0, blockMs: 1000 } as never)
   }
-  assert.deepEqual([0.985, 0.96, 0.8].map(reasonWith), ['decided', undefined, 'decided'])
+  assert.deepEqual(await Promise.all([0.985, 0.96, 0.8].map(reasonWith)), [
+    'decided',
+    undefined,
+    'decided',
+  ])
 })
 
-test('a large rise in CPU use ends the timing in the second round, although the RTT is open', () => {
+test('a large rise in CPU use ends the timing in the second round, although the RTT is open', async () => {
   const run = (p50: number, perAgent: number) => ({
     ...SAMPLE,
     rtt: { ...SAMPLE.rtt, p50 },
@@ -208,15 +208,15 @@ test('a large rise in CPU use ends the timing in the second round, although the 
     const sequential = { looks: [8, 16, 40], alpha: 0.02 }
     const set = { seed: 1, planned: 40, sequential, criteria, options: { isSized: true } }
     const failures = { base: NO_FAILURES, candidate: NO_FAILURES }
-    return reasonToStop(set as never, { blocks, failures, elapsedMs: 0, blockMs: 1000 } as never)
+    return reasonAfter(set as never, { blocks, failures, elapsedMs: 0, blockMs: 1000 } as never)
   }
   assert.deepEqual(
-    [
+    await Promise.all([
       reasonWith(8, 1.5),
       reasonWith(16, 1.5),
       reasonWith(16, 1.1),
       reasonWith(16, 1.5, { primary: ['rtt.p50'] }),
-    ],
+    ]),
     [undefined, 'decided', undefined, undefined],
   )
 })

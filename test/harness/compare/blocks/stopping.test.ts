@@ -1,4 +1,4 @@
-/** Default comparisons, with made-up runs: how they are sized, and when they stop. */
+/** Comparisons that must rule out their margin, with made-up runs: how they are sized, and when they stop. */
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
@@ -37,7 +37,7 @@ const same = (block: number) => [wobble(block, 0.01), wobble(block, 0.4)]
 
 async function compare(out: string, context, options = {}, sides = SETTABLE) {
   const session = { signal: context.signal, experimentContext: async () => context }
-  const { result } = await performCompare(sides, { out, ...options }, session)
+  const { result } = await performCompare(sides, { out, margin: '5%', ...options }, session)
   const { set } = await storedPlan('latest', `${out}/results`)
   return { result, set, runs: context.measured() }
 }
@@ -230,9 +230,12 @@ test('an interrupted comparison resumes with its sizes and its looks', async () 
 
 test('a budget that the user set is kept; the default one allows at least ten blocks', () => {
   const planned = (...args: Parameters<typeof planWithin>) => planWithin(...args).planned
-  assert.deepEqual([planned(undefined, 11_000, false), planned(undefined, 60_000, false)], [20, 10])
-  assert.equal(planned(250_000, 60_000, false), 4)
-  assert.deepEqual(planWithin(undefined, 11_000, true).sequential.looks, [20])
+  assert.deepEqual(
+    [planned(undefined, 11_000, 'growing'), planned(undefined, 60_000, 'growing')],
+    [20, 10],
+  )
+  assert.equal(planned(250_000, 60_000, 'growing'), 4)
+  assert.deepEqual(planWithin(undefined, 11_000, 'atTheEnd').sequential.looks, [20])
 })
 
 test('only a stage that looks worse gets time beyond its budget, and not without a limit', () => {
