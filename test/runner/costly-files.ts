@@ -72,6 +72,7 @@ export const COSTLY_FILES: readonly string[] = [
   'test/harness/compare/blocks/run-blocks.failures.test.ts',
   'test/harness/compare/own-project.test.ts',
   'test/harness/compare/blocks/stopping.test.ts',
+  'test/harness/compare/measure-stages.virtual.test.ts',
   'test/harness/building/checkout/build-checkout.node.test.ts',
   'test/harness/measurements/sides/side.test.ts',
   'test/harness/compare/compare.reuse.test.ts',

@@ -3,7 +3,10 @@ import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { PRESETS } from '../../../agent/protocol/presets.ts'
+import { performCompare } from '../../../harness/compare/perform-compare.ts'
 import { compare } from '../../../harness/library/api.ts'
+import { mockContext } from '../../support/mock-executor.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { ADAPTER, play } from '../../support/virtual-machine/scenes.ts'
 
@@ -31,16 +34,22 @@ test('an interruption during the first window keeps what was timed, and ends wit
   await using out = await temporaryFolder()
   const stop = new AbortController()
   let stoppedAtMs = 0
-  const onProgress = ({ text = '' }) => {
-    if (!text.includes('blocks of two')) return
-    setTimeout(() => {
-      stoppedAtMs = performance.now()
-      stop.abort()
-    }, 12_000)
+  let isTiming = false
+  const interrupt = () => {
+    stoppedAtMs = performance.now()
+    stop.abort()
   }
-  const options = { ...SIDES, out: out.path, signal: stop.signal, onProgress }
+  const busy = (text) => {
+    if (isTiming || !/^Timing \d+ members/.test(text)) return
+    isTiming = true
+    setTimeout(interrupt, 4000)
+  }
+  const context = { signal: stop.signal, observer: { ...mockContext().observer, busy } }
+  const session = { signal: stop.signal, experimentContext: async () => context }
+  const member = `sh --bind {address} --join {seed} --config '${JSON.stringify(PRESETS.lan)}'`
+  const sides = ['a', 'b'].map((side) => `${member} --side ${side}`)
   const tookMs = await play({}, async () => {
-    await compare(options).catch(() => {})
+    await performCompare(sides, { out: out.path }, session)
     return performance.now() - stoppedAtMs
   })
   assert.ok(stoppedAtMs > 0 && tookMs < 5000, String(tookMs))
