@@ -204,8 +204,8 @@ function overallItems({ points, order }: History, series: HistorySeries): ListIt
   if (overall === undefined) return []
   const [first, last] = [points[overall.from], points[overall.to]]
   const canCompare = order === 'commits' && !first?.dirty && !last?.dirty
-  const flag = costMetricNamed(series.id) ? '--cost' : '--measure'
-  const command = `swimbench compare ${first?.label} ${last?.label} ${flag}`
+  const flag = costMetricNamed(series.id) ? ' --cost' : ''
+  const command = `swimbench compare ${first?.label} ${last?.label}${flag}`
   return [
     {
       text: [

@@ -102,7 +102,7 @@ export function outlierWarnings({
     (point, index) => index < newest && !point.dirty && !indices.includes(index),
   )
   const predicate = indices.length === 1 ? 'is an outlier, ignored' : 'are outliers, ignored'
-  const command = `swimbench compare ${labelAt(before)} ${labelAt(newest)} --measure`
+  const command = `swimbench compare ${labelAt(before)} ${labelAt(newest)}`
   return [
     {
       code: 'strays',

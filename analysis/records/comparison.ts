@@ -276,6 +276,8 @@ const comparison = readonlyObject({
   isIdle: z.literal(true).optional(),
   /** Both sides are one build, as in an A/A test. */
   isSelf: z.literal(true).optional(),
+  /** The command measured nothing, and judged stored results. Absent before version 0.17.0. */
+  isStored: z.literal(true).optional(),
   /** Both commits build the same program, so nothing was measured. */
   isIdentical: z.literal(true).optional(),
   /** With `isIdentical`: the files in which the commits differ. Absent before version 0.10.0. */

@@ -52,7 +52,7 @@ export const costRun = readonlyObject({
   name: z.string(),
   /** Runs that were started together share it, and later ones have a larger one. Absent in files before 0.11.0. */
   round: z.number().optional(),
-  /** The earlier comparison that made this run of the base, and that has its output. */
+  /** Up to version 0.16.0: the earlier comparison that made this run of the base, and that has its output. */
   reusedFrom: z.string().optional(),
   /** Whether it ran under Valgrind. */
   isCounted: z.boolean(),

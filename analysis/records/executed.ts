@@ -41,12 +41,6 @@ export const executed = z.object({
   unbuilt: z.record(z.string(), z.string()).optional(),
   /** A digest of each file that the commit lacks and got from the working tree, such as a member script or a lock file. */
   supplied: z.record(z.string(), z.string()).optional(),
-  /** One digest of the installed programs and the environment variables, without credentials. Absent up to version 0.11.0. */
-  surroundings: z.string().optional(),
-  /** Only 0.13.0 wrote this digest of the files and programs that a project's build used. */
-  inputs: z.string().optional(),
-  /** For a project: a digest of what its members can load, which another build of the same program repeats. Absent up to version 0.13.0. */
-  content: z.string().optional(),
   /** For a candidate: the variables that the last `run` had otherwise, and the derived build if that gave another program than it measured. */
   unlikeRun: z
     .object({
@@ -66,8 +60,6 @@ export const executed = z.object({
       isWholeChange: z.boolean(),
     })
     .optional(),
-  /** The rights that decide which instruments can be used. Absent up to version 0.13.0. */
-  rights: z.array(z.string()).readonly().optional(),
 })
 
 export type Executed = z.infer<typeof executed>

@@ -6,10 +6,9 @@ import type { CostStage } from '../../analysis/compare/sections/cost-section.ts'
 import { missesChangedCode } from '../../analysis/metrics/program-relation.ts'
 import type { ProfileDiff } from '../../analysis/stacks/diff-profiles.ts'
 import { chooseCommonNetwork } from '../cluster/recipe/choose-network.ts'
-import { BaseCounts } from '../cost/base-counts.ts'
 import { type CostSize, costCluster } from '../cost/cost-cluster.ts'
 import type { CostPlan } from '../cost/cost-rounds.ts'
-import { describeCluster, type OpenedCost, openCost } from '../cost/cost-setup.ts'
+import { describeCluster, openCost } from '../cost/cost-setup.ts'
 import { CostFile, storedCost } from '../cost/cost-store.ts'
 import { fitCopies } from '../cost/fit-copies.ts'
 import { thisMachine } from '../machine/doctor/examine.ts'
@@ -61,14 +60,14 @@ async function checkValgrind({ observer }: Plan): Promise<boolean> {
 }
 
 export type FirstCounts =
-  | { readonly state: 'skipped' | 'no-valgrind' }
+  | { readonly state: 'skipped' }
   /** `picture` is the flame graph of a change. */
   | { readonly state: 'counted'; readonly picture: ProfileDiff | undefined }
 
 export async function countFirst(plan: Plan, built: BuiltSides): Promise<FirstCounts> {
   const isWanted = plan.question.kind === 'plain' && !plan.signal.aborted
   if (!isWanted || !(await canCountQuickly(built, plan))) return { state: 'skipped' }
-  if (!(await checkValgrind(plan))) return { state: 'no-valgrind' }
+  if (!(await checkValgrind(plan))) return { state: 'skipped' }
   await pinSides(plan, built)
   const counting = { ...FIRST, criteria: { margin: plan.criteria.margin }, soaksOnSuspicion: true }
   return { state: 'counted', picture: await countInto({ ...plan, deadline: undefined }, counting) }
@@ -93,15 +92,6 @@ export async function openCounts(plan: Plan, subfolder: string, size: CostSize) 
   return await openCost(plan.revisions, subjects, join(tracesDir, plan.id, subfolder), stored)
 }
 
-/** Only plain comparisons share the counts of their base. */
-async function baseCountsFor(plan: Plan, setup: OpenedCost): Promise<BaseCounts | undefined> {
-  if (plan.question.kind !== 'plain') return undefined
-  const kept = await BaseCounts.open(setup, plan.id, plan.reusesCounts === true)
-  if (kept.origin !== undefined)
-    plan.observer.note(`Reusing the base's counts from ${kept.origin}; --measure counts it again.`)
-  return kept
-}
-
 function whyStopped({ deadline }: PlanWithDeadline): string {
   return deadline?.hasPassed ? 'the time was up' : 'the comparison was interrupted'
 }
@@ -116,9 +106,7 @@ async function countInto(
   await removeLeftovers([join(folder, FAILURE_FILE)])
   try {
     requireLinux('--cost')
-    const opened = await fitCopies(await openCounts(plan, COST_FOLDER, {}))
-    const kept = await baseCountsFor(plan, opened)
-    const setup = { ...opened, kept, seed: kept?.seed ?? opened.seed }
+    const setup = await fitCopies(await openCounts(plan, COST_FOLDER, {}))
     const deadline = limitMs === undefined ? undefined : new Deadline(limitMs)
     const limit = deadline ? `, for at most ${roughly(deadline.totalMs)}` : ''
     observer.note(`Counting the cost of ${describeCluster(setup)}${limit}.`)
@@ -130,7 +118,6 @@ async function countInto(
       { ...counting, id, deadline, explanation, project },
       file,
     )
-    await kept?.save(file.measurement)
     if (file.failure !== undefined) throw file.failure
     return picture
   } catch (error) {

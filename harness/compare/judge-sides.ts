@@ -146,6 +146,7 @@ export async function judgeComparison(
     ...(explanation && !explanation.isMemoryOnly && { isTraced: true }),
     ...(sides.commits && { commits: sides.commits }),
     ...(sides.isSelf && { isSelf: true }),
+    ...(sides.isStored && { isStored: true }),
     ...earlyAckMark(runs, options.primary),
     ...(invalidRuns && { invalidRuns }),
     warnings: [

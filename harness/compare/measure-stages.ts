@@ -60,7 +60,7 @@ async function time(
   const laterMs = (sides: Sides): number =>
     (question.kind === 'all' ? laterStagesMs(sides, question.budgetMs) : 0) +
     (explains ? explainingMs(sides, plan) : 0)
-  const turn = { kind: 'first', laterMs, tracing, lacksValgrind: state === 'no-valgrind' } as const
+  const turn = { kind: 'first', laterMs, tracing } as const
   if (signal.aborted) return undefined
   return await measureBlocks(plan, built, turn).catch((error: unknown) => {
     if (state === 'counted' && signal.aborted) return undefined

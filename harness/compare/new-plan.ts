@@ -41,7 +41,6 @@ export async function newPlan(request: Request): Promise<Plan> {
     folder: join(runOptions.resultsDir, id),
     seed: request.seed ?? randomInt(2 ** 32),
     revisions,
-    reusesCounts: request.measure === 'needed' && request.seed === undefined && base !== candidate,
     measuresIdentical: base === candidate || limit.kind === 'blocks',
   }
 }

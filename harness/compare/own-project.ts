@@ -4,31 +4,20 @@ import { announceUntimed } from '../cluster/recipe/choose-network.ts'
 import { isMasked, maskCommand } from '../machine/credentials.ts'
 import { checkoutAround } from '../machine/files/read.ts'
 import { shaOf } from '../machine/git.ts'
-import { type LastCommand, nearestRun } from '../machine/last-command.ts'
+import { nearestRun } from '../machine/last-command.ts'
 import { refuse } from '../machine/option.ts'
 import { type ProjectCommands, projectAt } from '../measurements/sides/side.ts'
 import { describeLastRun, isInSwimbench } from '../subjects/default-subject.ts'
 import { hasAdapter, nearestFolder } from '../subjects/project-folder.ts'
 import { implementationNamed, isBuiltInName, subjectFolder } from '../subjects/registry.ts'
 import { quotedCommands } from '../subjects/typed-commands.ts'
-import { findMeasuredBlocks } from './blocks/block-set.ts'
-import { isCommit, sideNamed } from './named-side.ts'
 import type { Request } from './plan.ts'
-import { type StoredQuestion, shortcomingOfRuns } from './stored-answer.ts'
 
-/**
- * The last `run` in the working directory or above it, if the sides are commits that nothing else says how to start.
- * `hasFlags`: the user has said how to measure, so stored results would not answer anyway.
- */
-export async function lastRunFor(
-  sides: readonly string[],
-  question: StoredQuestion,
-  hasFlags: boolean,
-): ReturnType<typeof nearestRun> {
+/** The last `run` in the working directory or above it, if the sides are commits that nothing else says how to start. */
+export async function lastRunFor(sides: readonly string[]): ReturnType<typeof nearestRun> {
   const [last, repository] = [await nearestRun('.'), checkoutAround('.')]
   if (last === undefined || repository === undefined || !(await areCommits(sides))) return undefined
   if (subjectFolder('.') !== undefined || isInSwimbench()) return undefined
-  if (!hasFlags && (await isAnsweredWithout(last, sides, question))) return undefined
   if (isMasked(last.command)) {
     refuse(
       'the command of the last run in this folder has credentials, which are not stored',
@@ -58,25 +47,6 @@ async function areCommits(sides: readonly string[]): Promise<boolean> {
     if ((await shaOf('.', side).catch(() => undefined)) === undefined) return false
   }
   return true
-}
-
-/** Whether stored results answer, as they do in a folder without a last run. */
-async function isAnsweredWithout(
-  { command, ranAt }: LastCommand,
-  [baseName, candidateName]: readonly string[],
-  question: StoredQuestion,
-): Promise<boolean> {
-  const { resultsDir } = question
-  const places = { resultsDir, repository: '.' }
-  const base = await sideNamed(baseName ?? 'HEAD', places)
-  const candidate = await sideNamed(candidateName, places)
-  if (!isCommit(base) || !isCommit(candidate)) return true
-  if ((await shortcomingOfRuns(base, candidate, question)) === undefined) return true
-  // Flags come first, also those of a comparison since that run.
-  const newest = await findMeasuredBlocks(resultsDir, [base.revision, candidate.revision])
-  const { start, build } = (newest?.options['project'] ?? {}) as Record<string, unknown>
-  const hadOwnCommands = start !== undefined && (start !== command || build !== undefined)
-  return newest !== undefined && hadOwnCommands && new Date(newest.startedAt) > ranAt
 }
 
 /** Says before the builds if the machine will allow no RTT. Built-in subjects report their own. */

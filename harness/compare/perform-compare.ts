@@ -52,7 +52,6 @@ import type { ComparisonResult } from './compare.ts'
 import { bisectFlagsFrom, costOption, costSubjectsFrom } from './cost-options.ts'
 import {
   ALL_BUDGET_MS,
-  criteriaFrom,
   DEFAULT_BLOCKS,
   type LaterStage,
   type Question,
@@ -73,7 +72,7 @@ export const explainOption = toggle(
 
 export const compareOptions = {
   measure: toggle(
-    'Measure both sides now, interleaved. This is the default unless a stored result answers the question.',
+    'Measure both sides now, interleaved. This is the default for two commits. --no-measure judges their stored results instead.',
     { char: 'm', negatable: true },
   ),
   aa: toggle(
@@ -190,7 +189,6 @@ export async function performCompare(
     criteria: criteriaOf(given),
     by: given.by,
     isSerial: given.serial === true,
-    isParticular: Object.keys(given).some(affectsMeasurement),
     repositoryFolder: process.cwd(),
     owner,
     ...(await session.experimentContext()),
@@ -218,11 +216,7 @@ async function withLastRun(
     await rememberBuild('.', given.start, given.build)
   if (given.start !== undefined || given.measure === false || resumed) return given
   const { describeCommands, lastRunFor } = await import('./own-project.ts')
-  const folders = foldersOf(valuesFor(given).out)
-  const mustMeasure = given.measure || given.aa || given.cost
-  const hasFlags = mustMeasure || Object.keys(given).some(affectsMeasurement)
-  const question = { ...folders, ...criteriaFrom(criteriaOf(given)) }
-  const last = await lastRunFor(args, question, hasFlags)
+  const last = await lastRunFor(args)
   if (last === undefined) return given
   const start = last.command
   const hasOtherCluster = ['cost', 'peers', 'hosts', 'launcher'].some((name) => name in given)
@@ -379,16 +373,7 @@ function valuesFor(given: GivenOptions): Values<typeof compareOptions> {
   return { ...given, ...withDefaults(compareOptions, given) }
 }
 
-/** Whether an option affects how the runs are measured. This includes every option of a user's scenario. */
-function affectsMeasurement(name: string): boolean {
-  return (
-    ['all', 'blocks', 'budget', 'serial'].includes(name) ||
-    name in methodOptions ||
-    !(name in compareOptions)
-  )
-}
-
-/** Returns the two sides, and whether they are measured always, never or only if they have no recorded runs. */
+/** Returns the two sides, and whether they are measured. */
 export function sidesFrom(
   [base, candidate]: readonly string[],
   { aa, all, cost, resume, measure }: GivenOptions,
@@ -407,7 +392,7 @@ export function sidesFrom(
   // A resumed comparison has its stored base.
   const sides = { base: resume === undefined ? (base ?? 'HEAD') : base, candidate }
   if (measure || all || cost || mustMeasure) return { ...sides, measure: 'always' }
-  return { ...sides, measure: measure === false ? 'never' : 'needed' }
+  return { ...sides, measure: measure === false ? 'never' : 'if-possible' }
 }
 
 async function performSweep(

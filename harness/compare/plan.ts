@@ -65,10 +65,8 @@ export type Request = Task & {
   /** An undefined base is the stored one, and an undefined candidate the working tree. */
   readonly base: string | undefined
   readonly candidate: string | undefined
-  /** `needed`: unless stored results answer the question. */
-  readonly measure: 'always' | 'needed' | 'never'
-  /** The user set a measurement option, so the timing and the settings are not merely defaults. */
-  readonly isParticular: boolean
+  /** `if-possible`: unless the sides name stored results, or nothing says how to start the program. */
+  readonly measure: 'always' | 'if-possible' | 'never'
   readonly criteria: GivenCriteria
   readonly seed: number | undefined
   /** The value of `--by`, for tables. */
@@ -83,8 +81,6 @@ export type Plan = Task & {
   readonly criteria: Criteria
   /** Whether the sides are measured even if they build the same program. */
   readonly measuresIdentical: boolean
-  /** Whether the base's counts, and with them their seed, may be those of an earlier comparison. */
-  readonly reusesCounts?: boolean
   /** Identifies the noise floor of these runs. */
   readonly noiseKey: string
 }

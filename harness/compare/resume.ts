@@ -118,7 +118,7 @@ function settledTiming(request: Request, criteria: Criteria, set: BlockSet): Tim
   if (limit.kind === 'time' && limit.ms !== undefined && limit.ms !== set.sequential?.budgetMs)
     refuse(
       'the --budget of a measurement cannot change, because a second chance makes false verdicts more likely',
-      'Start a new measurement with --measure.',
+      'Start a new measurement, without --resume.',
     )
   const sizing = set.options['isSized'] ? request.sizing : undefined
   const optionsWith = (chosen: SettingsRequest): BlockRunOptions => {

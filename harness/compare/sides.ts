@@ -101,6 +101,8 @@ export type ComparedSides = {
   >
   /** Both sides are the same build, as in an A/A test. */
   readonly isSelf: boolean
+  /** This command has measured nothing. */
+  readonly isStored?: true
 }
 
 /** Both sides must have runs, or both samples. */
@@ -440,7 +442,10 @@ export function comparableRuns(
     })
     throw new UserError(
       `the recorded runs of ${base.label} and ${candidate.label} have different settings: ${texts.join('; ')}`,
-      { suggestion: 'Add --measure to measure both now, or record runs with the same flags.' },
+      {
+        suggestion:
+          'Record runs with the same flags, or measure both now: with --start, and without --no-measure.',
+      },
     )
   }
   return {
@@ -450,10 +455,6 @@ export function comparableRuns(
       ...exclusionWarnings(candidate, chosen.candidate),
     ],
   }
-}
-
-export function haveCommonSettings(base: RecordedSide, candidate: RecordedSide): boolean {
-  return closestRuns(preferValid(base), preferValid(candidate)).differing.length === 0
 }
 
 /** The groups of runs whose conditions differ least, and among those the largest. */

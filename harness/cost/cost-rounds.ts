@@ -1,6 +1,6 @@
 /** Adds rounds of cost runs to one profile, until there is a verdict or the cause of every failure is known. */
 
-import { type CostCriteria, cellsOf, RUNS_MIN } from '../../analysis/cost/judgement/cost-cells.ts'
+import { type CostCriteria, RUNS_MIN } from '../../analysis/cost/judgement/cost-cells.ts'
 import {
   describeUndecided,
   excusedFrom,
@@ -75,32 +75,6 @@ export class Rounds {
 
   /** Returns why the counts cannot be used, if they cannot. */
   async count(): Promise<string | undefined> {
-    const reason = await this.#countRounds()
-    if (!this.#needsFreshBase()) return reason
-    const { observer, kept, features } = this.#setup
-    observer.note('The candidate looks worse. Counting the base again to confirm that.')
-    kept?.forgetCounts()
-    await this.#file.dropReused(features !== undefined)
-    const { counted } = this.#planned
-    this.#planned.counted = 0
-    this.#startedAtMs = performance.now()
-    await this.#extendTo({ counted })
-    return await this.#countRounds()
-  }
-
-  /** No ✗ may rest on a run of an earlier comparison. */
-  #needsFreshBase(): boolean {
-    const reused = this.#runs.filter(({ reusedFrom }) => reusedFrom !== undefined)
-    if (reused.length === 0) return false
-    if (this.#runs.some(({ failure, undecided }) => failure ?? undecided)) return true
-    return cellsOf(this.#judge().cost).some(
-      ({ verdict, phase, measure }) =>
-        verdict === 'regression' &&
-        reused.some(({ phases }) => phases[phase]?.[measure] !== undefined),
-    )
-  }
-
-  async #countRounds(): Promise<string | undefined> {
     const { format, builds } = this.#setup
     const { runs, rounds } = COUNTED[format === undefined ? 'copies' : 'peers']
     const { isBuiltIn, isOurs } = builds.base.program

@@ -94,17 +94,6 @@ export class CostFile {
       .catch(() => undefined)
   }
 
-  /** Removes the runs of one profile that an earlier comparison made. */
-  async dropReused(hasFeatures: boolean): Promise<void> {
-    const { secondProfile } = this.measurement
-    const runs = this.listOf(hasFeatures).performed.flatMap(({ run }) =>
-      run.reusedFrom ? [] : run,
-    )
-    await this.save(
-      hasFeatures && secondProfile ? { secondProfile: { ...secondProfile, runs } } : { runs },
-    )
-  }
-
   /** The runs of one profile. */
   listOf(hasFeatures: boolean | undefined): RunList {
     return hasFeatures ? this.secondRuns : this.runs

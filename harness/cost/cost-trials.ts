@@ -35,7 +35,6 @@ import { SIDES, type SideName } from '../measurements/side-names.ts'
 import type { Build } from '../measurements/sides/side.ts'
 import { protocolOfBuild } from '../measurements/sides/side-settings.ts'
 import type { Features } from '../subjects/adapter.ts'
-import { digestOf } from '../subjects/fingerprint.ts'
 import type { attemptCostRun, CostRunSpec } from './attempt.ts'
 import { amongOf, type CostCluster } from './cost-cluster.ts'
 import type { MeasuredPhase } from './measured-phase.ts'
@@ -54,8 +53,6 @@ export type CostSetup = CostCluster &
     /** What the commit has changed. Undefined if that is not known. */
     readonly source?: Readonly<Record<SideName, SideSource>> | undefined
     readonly seed: number
-    /** Set if the base's runs are shared with other comparisons. */
-    readonly kept?: KeptRuns | undefined
     /** Set if each side has just tried to form this cluster without Valgrind. */
     readonly trialRuns?: readonly PerformedRun[] | undefined
     /** Undefined in the virtual network. */
@@ -75,14 +72,6 @@ export type PerformedRun = { readonly run: CostRun; readonly phases: readonly Me
 export interface RunList {
   readonly performed: readonly PerformedRun[]
   add(attempt: PerformedRun): Promise<void> | void
-}
-
-/** The base's runs of earlier comparisons, by a digest of their work. */
-export interface KeptRuns {
-  find(work: string): PerformedRun | undefined
-  add(work: string, performed: PerformedRun): void
-  /** The base is counted anew from now on. */
-  forgetCounts(): void
 }
 
 export type RunKind = Pick<
@@ -143,7 +132,7 @@ export async function performRuns(
         // The runs under Valgrind end last, so the pace of the others would promise too much.
         const setsPace = isSerial || !isRound || trial.kind.isCounted
         const advance = setsPace ? turn.advance : () => {}
-        const performed = await reuseOrAttempt(setup, trial, { ...turn, advance })
+        const performed = await performAttempt(setup, trial, { ...turn, advance })
         await list.add(performed)
         return performed
       },
@@ -229,41 +218,6 @@ function pairOf(setup: CostSetup, kind: RunKind, number: number): CostTrial[] {
       nodes: setup.format ? 1 : setup.members,
     },
   }))
-}
-
-/** CPU time, waiting and resident memory depend on the moment, so the runs that measure them are never shared. */
-async function reuseOrAttempt(
-  setup: CostSetup,
-  trial: CostTrial,
-  turn: UntimedTurn,
-): Promise<PerformedRun> {
-  const { kept, members, phases, features, keepsTimers } = setup
-  const { numbers, sides: _, ...kind } = trial.kind
-  const isExact = kind.profiled
-    ? kind.profiled.view === 'allocations'
-    : kind.isCounted || kind.soak !== undefined
-  if (kept === undefined || trial.arm !== 'base' || !isExact)
-    return await performAttempt(setup, trial, turn)
-  const { protocol, program } = trial.cluster
-  const work = digestOf([
-    kind,
-    trial.number,
-    protocol,
-    members,
-    phases,
-    features,
-    keepsTimers,
-    hasSideCalls(setup),
-  ])
-  const earlier = kept.find(work)
-  if (earlier) return { ...earlier, run: { ...earlier.run, name: turn.name, round: numbers[0] } }
-  const performed = await performAttempt(setup, trial, turn)
-  const { run } = performed
-  const flaw = run.failure ?? run.undecided ?? run.warnings ?? whyUnusable(setup, run)
-  // Timers that run make the work depend on the speed of the machine.
-  const isInStep = program.isOurs ? run.isCounted : run.hasStoppedTimers
-  if (isInStep && flaw === undefined) kept.add(work, performed)
-  return performed
 }
 
 async function performAttempt(

@@ -154,8 +154,7 @@ export async function findLeaks(
   mayLackEviction: boolean,
   early: EarlySoak | undefined,
 ): Promise<void> {
-  // A soak that can lead to a verdict has a fresh base.
-  const setup = continuing({ ...opened, kept: undefined }, file.measurement)
+  const setup = continuing(opened, file.measurement)
   const hasFeatures = setup.features && true
   const list = file.soaksOf(hasFeatures)
   const firstSoaks = file.soaksOf(undefined).performed.map(({ run }) => run)

@@ -35,7 +35,7 @@ const FAST_PROBES = { probeIntervalMs: 100 }
 
 const { nodes, peers, basePort, spans, bareRtt, transport, forwarding, seed } = directOptions
 
-/** The options that determine how runs are measured. Results that were measured differently are not reused. */
+/** The options that determine how runs are measured. */
 export const methodOptions = {
   duration: duration('Measurement time of each run.', {
     description:

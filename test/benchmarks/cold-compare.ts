@@ -20,7 +20,7 @@ async function secondsToFirstBlock(checkout: string): Promise<number> {
   execFileSync('git', ['clone', '--quiet', root, cwd])
   const startMs = performance.now()
   const cli = resolve(checkout, 'dist/harness/cli/main.js')
-  const compare = spawn(process.execPath, [cli, 'compare', 'HEAD~1', '--measure'], {
+  const compare = spawn(process.execPath, [cli, 'compare', 'HEAD~1'], {
     cwd,
     env: { ...process.env, XDG_CACHE_HOME: join(folder.path, 'cache') },
     stdio: ['ignore', 'ignore', 'pipe'],

@@ -59,7 +59,7 @@ async function gate(base: string, candidate: string, duration = '1s') {
     '--fail-on',
     'regression',
   ]
-  const result = await cli(['compare', base, candidate, '--measure', ...flags], {
+  const result = await cli(['compare', base, candidate, ...flags], {
     cwd: repository.path,
     // Each run of a hung member waits for this long.
     environment: { SWIMBENCH_STOP_TIMEOUT: '5s' },

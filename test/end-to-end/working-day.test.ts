@@ -82,13 +82,13 @@ test('each answer of a working day is about the code that it names', async () =>
   edit(300)
   assert.deepEqual(await compare('main', '--no-measure'), ['refused'])
   assert.deepEqual(await compare('main', '--blocks', '2'), ['measured', 100, 300])
-  assert.deepEqual(await compare('main'), ['measured', 100, 300], 'that was another question')
-  assert.deepEqual(await compare('main'), ['stored', 100, 300])
+  assert.deepEqual(await compare('main'), ['measured', 100, 300])
+  assert.deepEqual(await compare('main', '--no-measure'), ['stored', 100, 300])
   assert.deepEqual(await runAndReadPrevious(), ['200', `${main} with other changes`])
 
   repository.commit({})
   await runAndReadPrevious()
-  assert.deepEqual(await compare('main'), ['measured', 100, 300], 'one run a side gives no verdict')
+  assert.deepEqual(await compare('main'), ['measured', 100, 300])
 
   edit(400)
   repository.git('commit', '--all', '--amend', '--no-edit')

@@ -14,6 +14,6 @@ export async function measuredBlocks({
     design: { state: 'open' },
     ...request,
   } as Request)
-  const turn = { kind: 'first', laterMs: () => 0, lacksValgrind: false } as const
+  const turn = { kind: 'first', laterMs: () => 0 } as const
   return await measureBlocks(plan, await buildSides(plan), turn)
 }

@@ -74,7 +74,7 @@ function tooFewRuns({ base, candidate, metrics, options }: ComparisonInput): Fin
     count < needed && !metrics.some(({ role, verdict }) => role === 'primary' && isChange(verdict)),
     'too-few-runs',
     `${isPaired ? plural(count, 'block') : `${plural(count, 'run')} on the smaller side`}: a verdict needs at least ${needed}`,
-    metrics[0]?.series ? 'Measure more runs.' : 'Measure more: --measure --blocks 10.',
+    metrics[0]?.series ? 'Measure more runs.' : 'Measure more: --blocks 10.',
   )
 }
 
@@ -281,7 +281,7 @@ function notInterleaved({ metrics, options }: ComparisonInput): Finding[] {
     'the runs were not interleaved, so a change in machine load can look like a change in the build',
     metrics[0]?.series
       ? 'Let the two sides take turns when you measure them.'
-      : 'Use --measure to interleave the runs of two commits.',
+      : 'Measure two commits with swimbench compare, which interleaves their runs.',
   )
 }
 
@@ -304,7 +304,7 @@ function drift({ base, candidate, options }: ComparisonInput, metric: MetricComp
       `${metric.title} drifted by about ${signedPercent(Math.expm1(riseOf(series)))} from the first ${options.design === 'interleaved' ? 'block' : 'run'} to the last`,
       options.design === 'interleaved'
         ? 'Interleaving cancels most of the drift. A quieter machine needs fewer blocks.'
-        : 'Drift alone can explain the difference. Use --measure to interleave the runs.',
+        : 'Drift alone can explain the difference. Measure two commits to interleave their runs.',
     )
   })
 }

@@ -65,7 +65,7 @@ export function storedComparisonDocument(
   const needsSections = verdict === 'regression' || verdict === 'inconclusive'
   return {
     command: 'compare',
-    title: `${comparison.base} → ${comparison.candidate}`,
+    title: titleOf(comparison),
     verdict: {
       ...headlineOf(decision),
       word: decision.label ?? VERDICT_WORDS[verdict],
@@ -114,7 +114,7 @@ export function comparisonDocument(input: ComparisonReportInput, noise = ''): Do
   const isExploratory = (block: Block) => block.kind === 'part' && block.id === 'metrics'
   return {
     ...summary,
-    title: `${base.label} → ${candidate.label}`,
+    title: titleOf({ ...comparison, base: base.label, candidate: candidate.label }),
     about: [`base: ${base.about}`, `candidate: ${candidate.about}`, ...facts],
     blocks: presentOf([
       ...summary.blocks.filter((block) => !isExploratory(block)),
@@ -127,6 +127,10 @@ export function comparisonDocument(input: ComparisonReportInput, noise = ''): Do
       part('detail', 'captures', 'Traces and profiles', [linksOf(captures)]),
     ]),
   }
+}
+
+function titleOf({ base, candidate, isStored }: Comparison): string {
+  return `${base} → ${candidate}${isStored ? ' · stored results' : ''}`
 }
 
 function opened(detail: Part | undefined): Part | undefined {

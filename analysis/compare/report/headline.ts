@@ -106,7 +106,7 @@ function withFailures(main: Statement, comparison: Comparison, answer: Answer): 
     return { ...main, details: [...main.details, result, ...details] }
   if (candidateExitsAtStart(failures))
     return { result: `the candidate does not start: ${result}`, nextStep: READ_OUTPUT, details }
-  const nextStep = failures.blamed === null ? 'repeat it with --measure' : READ_OUTPUT
+  const nextStep = failures.blamed === null ? 'repeat the comparison' : READ_OUTPUT
   // Runs that did not carry their updates keep their timings.
   const hasKept = failures.base.undelivered || failures.candidate.undelivered
   const scope = hasKept ? 'With those runs' : 'In the other runs'
@@ -309,5 +309,5 @@ function stepToDecide(
     return `more runs would hardly decide at the margin of ${marginText(first)}, so choose another --margin`
   const blocks = Math.max(...needed)
   if (design !== 'interleaved') return `about ${plural(blocks, 'run')} per side should decide`
-  return `--measure --blocks ${blocks}${sequential ? ', or a larger --budget,' : ''} should decide`
+  return `--blocks ${blocks}${sequential ? ', or a larger --budget,' : ''} should decide`
 }

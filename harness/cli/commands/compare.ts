@@ -17,7 +17,7 @@ const exitOptions = {
 export default class Compare extends LibraryCommand {
   static override summary = 'Compare the performance of commits or implementations.'
   static override description =
-    'Answers Regression, Improvement, No regression, Not measured or Inconclusive. Each commit is built outside the working tree. For the built-in agent and libraries, the cost of a member in a large cluster is counted first. Both sides are then timed together, so that machine noise affects them alike, and traced where needed to name the function or system call that changed. A stored result of the same code and flags is reused unless you pass --measure. Exit codes with --fail-on: 99 regression, 1 not measured, 3 inconclusive (only with --fail-on inconclusive). Otherwise 0, or 130 interrupted (finished blocks are kept).'
+    'Answers Regression, Improvement, No regression, Not measured or Inconclusive. Each commit is built outside the working tree. For the built-in agent and libraries, the cost of a member in a large cluster is counted first. Both sides are then timed together, so that machine noise affects them alike, and traced where needed to name the function or system call that changed. Two commits are measured anew each time, unless you pass --no-measure. Exit codes with --fail-on: 99 regression, 1 not measured, 3 inconclusive (only with --fail-on inconclusive). Otherwise 0, or 130 interrupted (finished blocks are kept).'
   static override usage = 'compare [BASE] [CANDIDATE] [FLAGS]'
   static override examples = [
     {
@@ -29,9 +29,8 @@ export default class Compare extends LibraryCommand {
       command: '<%= config.bin %> compare main --cost',
     },
     {
-      description: 'In a pipeline: measure again and write a comment for the pull request',
-      command:
-        '<%= config.bin %> compare main HEAD --measure --fail-on regression --markdown comment.md',
+      description: 'In a pipeline: write a comment for the pull request',
+      command: '<%= config.bin %> compare main HEAD --fail-on regression --markdown comment.md',
     },
     {
       description: 'Runs that were recorded before',

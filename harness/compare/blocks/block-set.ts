@@ -27,7 +27,7 @@ import { lastRunRtt } from '../../../analysis/records/run-footprint.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Revision } from '../../building/checkout/revision.ts'
 import { upgradedOptions } from '../../measurements/block-run-options.ts'
-import { hasSameScenarios, readAttempt } from '../../measurements/experiment/storage.ts'
+import { readAttempt } from '../../measurements/experiment/storage.ts'
 import { SIDES, type SideName } from '../../measurements/side-names.ts'
 import { readPlan } from '../../store/json-files.ts'
 import {
@@ -92,12 +92,8 @@ const blockSet = z.object({
       stage: z.enum(STAGES).optional(),
     })
     .optional(),
-  /** Set by `--no-explain`. The untimed trials that it leaves out can find changes of their own. */
-  isUnexplained: z.boolean().optional(),
   /** The median RTT of the last `run` of this command, and its commit if that had no changes. */
   lastRun: lastRunRtt.optional(),
-  /** The cost would have been counted first, if Valgrind had been installed. */
-  lacksValgrind: z.boolean().optional(),
   /** The settings of each side that is not a build of our agent. `turned` lists those that the user set. */
   settings: z
     .record(
@@ -278,25 +274,23 @@ export function comparedRuns(blocks: readonly MeasuredBlock[]): Record<SideName,
   return { base: ofSide('base'), candidate: ofSide('candidate') }
 }
 
-/** The newest finished measurement of two commits that `isAlike` accepts. */
+/** The newest finished measurement of two commits. */
 export async function findMeasuredBlocks(
   resultsDir: string,
   [base, candidate]: readonly [Revision, Revision],
-  isAlike: (stored: StoredBlocks) => boolean | Promise<boolean> = () => true,
 ): Promise<MeasuredBlocks | undefined> {
   for (const name of (await recordedFolders(resultsDir, holdsBlocks)).toReversed()) {
     // A broken plan is reported only when the user names that measurement.
     const stored = await storedPlan(join(resultsDir, name), resultsDir).catch(() => undefined)
     if (stored === undefined) continue
-    const { set, folder } = stored
+    const { set } = stored
     const isFinished = set.stopped
       ? set.stopped !== 'unmeasurable'
       : set.blocks.length >= set.planned
     if (set.abandoned !== undefined || !isFinished) continue
     const hasCommits =
       set.base.checkout === base.checkout && set.candidate.checkout === candidate.checkout
-    if (hasCommits && (await isAlike(stored)) && (await hasSameScenarios(folder)))
-      return readBlocks(stored)
+    if (hasCommits) return readBlocks(stored)
   }
   return undefined
 }

@@ -33,7 +33,6 @@ export type Turn =
       readonly tracing?: Pairing['tracing']
       /** The time that the command needs afterwards, such as for its untimed trials. Its deadline allows for that. */
       readonly laterMs: (sides: Sides) => number
-      readonly lacksValgrind: boolean
     }
   | { readonly kind: 'later'; readonly stage: LaterStage }
 
@@ -120,7 +119,6 @@ async function openPairing(plan: Plan, built: BuiltSides, turn: Turn): Promise<P
     options: storedOptions(runOptions),
     settings: settingsOf(builds),
     criteria: { ...plan.criteria, stage: stageOf(plan, turn) },
-    isUnexplained: !plan.explains || undefined,
   })
   await pinSides(plan, built)
   const tracesDir = join(runOptions.tracesDir, set.id)
@@ -195,7 +193,6 @@ function newDesign(plan: Plan, turn: Turn, sides: Sides): Omit<BlockSet, SideNam
     startedAt: new Date().toISOString(),
     seed: plan.seed,
     ...looksOf(plan, stageOf(plan, turn), sides),
-    ...(turn.kind === 'first' && turn.lacksValgrind && { lacksValgrind: true }),
     ...(lastRun && { lastRun }),
     blocks: [],
   }

@@ -138,7 +138,7 @@ export function goalOf(
   }
 }
 
-/** Applies the options that were chosen for a stored measurement, in order to resume or reuse that measurement. */
+/** Applies the options that were chosen for a stored measurement, in order to resume that measurement. */
 export function asSizedBefore(
   options: BlockRunOptions,
   sizing: Sizing,

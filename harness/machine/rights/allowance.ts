@@ -10,8 +10,6 @@ export type Allowance = {
   readonly may: Rights
   /** Why `may.namespaces` is false. */
   readonly namespaceObstacle: string | undefined
-  /** The rights that this process has, in a form to store. A measurement is reused only if it had all of them. */
-  readonly granted: readonly Right[]
   /** For the clusters that we start. Undefined if they lack nothing. */
   readonly missing: Missing | undefined
   /** The same, for a command that also attaches to a process that it did not start. */
@@ -49,7 +47,6 @@ export async function examineAllowance(machine: Machine, invocation?: string): P
   return {
     may,
     namespaceObstacle,
-    granted: all.filter((right) => may[right]),
     missing: missingOf(all.filter((right) => right !== 'attachOthers')),
     missingToAttach: missingOf(all),
   }

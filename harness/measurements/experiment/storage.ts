@@ -85,15 +85,6 @@ export async function pinConditions(
   })
 }
 
-/** False if a scenario file of the experiment in `folder` has been edited since the experiment started. */
-export async function hasSameScenarios(folder: string): Promise<boolean> {
-  const { scenarios = {} } =
-    (await readPlan(join(folder, MANIFEST_FILE), manifest).catch(() => undefined)) ?? {}
-  return (
-    describeEdits('scenario', scenarios, await scenarioFiles(Object.keys(scenarios))).length === 0
-  )
-}
-
 async function scenarioFiles(scenarios: readonly string[]): Promise<Conditions['programs']> {
   const files = [...new Set(scenarios)].filter(isScenarioFile)
   const entries = files.map(async (file) => [file, await fingerprintOfFiles([resolve(file)])])

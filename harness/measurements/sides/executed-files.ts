@@ -16,7 +16,6 @@ import {
   readCommitFiles,
   TEST,
 } from '../../building/checkout/commit-files.ts'
-import { contentOf } from '../../building/identity/program-content.ts'
 import { isOfVirtualEnvironment } from '../../building/project/project-build.ts'
 import { confinementAround } from '../../machine/confinement/confinement.ts'
 import { denialOf } from '../../machine/confinement/denied-write.ts'
@@ -301,7 +300,6 @@ async function describe(
   )
   const executed = {
     files,
-    content: await contentOf(seen, built),
     data: digestOf(data),
     referenced: digestOf(data.filter(({ path }) => commitFiles.refersTo(path))),
     ...(adapter && { adapter: await hashFiles([adapter]), launch: launchOf(subject, tree) }),

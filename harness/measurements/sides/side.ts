@@ -22,7 +22,6 @@ import {
   restoreSnapshot,
   revisionOfSide,
 } from '../../building/checkout/revision.ts'
-import { surroundingsOf } from '../../building/identity/surroundings.ts'
 import { unbuiltInputs } from '../../building/identity/unbuilt-inputs.ts'
 import { placeOfCommand } from '../../building/project/build-of-run.ts'
 import { ignoredProgram, isOfVirtualEnvironment } from '../../building/project/project-build.ts'
@@ -31,17 +30,16 @@ import { confine } from '../../machine/confinement/confine.ts'
 import { confinementAround, UNCONFINED_ADVICE } from '../../machine/confinement/confinement.ts'
 import { maskCommand } from '../../machine/credentials.ts'
 import { isInterruption, UserError } from '../../machine/errors.ts'
-import { checkoutAround, isRegular, isWithin, readText } from '../../machine/files/read.ts'
+import { checkoutAround, isWithin, readText } from '../../machine/files/read.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { makeFolder } from '../../machine/files/write.ts'
 import { placeInTree, repositoryAt } from '../../machine/git.ts'
 import { refuse } from '../../machine/option.ts'
 import { refuseOnWindows } from '../../machine/platform.ts'
-import { allowance } from '../../machine/rights/this-process.ts'
 import { onDisk, viewAround } from '../../machine/views/view.ts'
 import type { MeasuredProgram, RunOptions } from '../../run/run-options.ts'
 import { asksForChecks } from '../../subjects/checked-build.ts'
-import { digestOf, type Fingerprint, hashFiles } from '../../subjects/fingerprint.ts'
+import type { Fingerprint } from '../../subjects/fingerprint.ts'
 import type { Setting } from '../../subjects/implementation.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { ADAPTER_FILE, hasAdapter, isFolder, nearestFolder } from '../../subjects/project-folder.ts'
@@ -125,8 +123,6 @@ type SideRequest = {
   readonly settings: SettingsRequest
 }
 
-/** What members write. */
-const WRITTEN = /\.(?:log|out|err|pid|jsonl)$/
 const INSTALLED_PACKAGE = /(?:^|\/)node_modules\//
 
 /** An undefined name is the working tree of the repository around `folder`. */
@@ -161,12 +157,7 @@ export async function buildSide(
   const request = { revision, building, settings }
   if (revision.commit === null) return inspect(request, await open(request, revision.name))
   refuseOnWindows('building a commit')
-  const [side, surroundings, { granted }] = await Promise.all([
-    commitSide(request, folder),
-    surroundingsOf(folder, building.project),
-    allowance(),
-  ])
-  return { ...side, executed: side.executed && { ...side.executed, surroundings, rights: granted } }
+  return await commitSide(request, folder)
 }
 
 /** Undefined for a built-in subject. Refuses unsupported settings before anything is built. */
@@ -285,10 +276,6 @@ async function projectSide(
   }
   const isNamed = (path: string): boolean => inspected.files?.refersTo(path) === true
   const lacking = built.lacking.filter(isNamed)
-  // A member may read these at any time, so a stored comparison depends on them.
-  const named = built.given.settings.filter((path) => isNamed(path) && !WRITTEN.test(path))
-  const settings = await hashFiles(named.map((path) => join(repository, path)).filter(isRegular))
-  const content = digestOf([executed.content, settings])
   const buildCommand = project.build ?? side.subject.implementation.buildCommand ?? build
   const source = { repository, tree, hasStarted: isObserved, buildCommand }
   const fingerprint = { ...inspected.fingerprint, ...supplied }
@@ -296,7 +283,7 @@ async function projectSide(
     ...inspected,
     startFailure,
     fingerprint,
-    executed: { ...executed, content },
+    executed,
     ignored: lacking,
     inputs: { built, loaded, isObserved },
     source,

@@ -93,7 +93,7 @@ test('the newest outlier is to be compared with the last clean commit before it 
     warningsOf({ order, points, series: [seriesOf('a', { strays })] }).find(
       ({ code }) => code === 'strays',
     ).advice
-  assert.match(adviceOf('commits', '2+222', [2, 3]), /`swimbench compare c0 c3 --measure`/)
+  assert.match(adviceOf('commits', '2+222', [2, 3]), /`swimbench compare c0 c3`/)
   assert.equal(adviceOf('commits', '222', [0]), null)
   assert.equal(adviceOf('time', '222', [1]), null)
 })

@@ -72,7 +72,7 @@ describe('a step', () => {
     assert.deepEqual(series.strays, [21])
     const told = history.warnings.find(({ code }) => code === 'strays')
     assert.match(told?.message ?? '', /^1 commit .*: c0210000 \(rtt\.p50 500 µs\)$/)
-    assert.match(told?.advice ?? '', /`swimbench compare c0200000 c0210000 --measure`/)
+    assert.match(told?.advice ?? '', /`swimbench compare c0200000 c0210000`/)
   })
 
   test('below the margin is marked as slight', () => {

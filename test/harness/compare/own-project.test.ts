@@ -162,8 +162,7 @@ test('run knows what a bare comparison would lack', async () => {
 
 test('the last command is for commits that have no adapter, and for no other side', async () => {
   await using _sandbox = await project()
-  const startFor = async (...sides: string[]) =>
-    (await lastRunFor(sides, { resultsDir: 'results' }, false))?.command
+  const startFor = async (...sides: string[]) => (await lastRunFor(sides))?.command
   assert.deepEqual([await startFor(), await startFor('HEAD~1', 'HEAD')], [COMMAND, COMMAND])
   for (const sides of [['version', 'version'], ['HEAD', 'serf'], ['latest'], ['results/a-*']])
     assert.equal(await startFor(...sides), undefined, String(sides))
@@ -193,7 +192,7 @@ test('credentials are not kept, and the user is asked for them', async () => {
     command: 'true --password *** {address}',
     options: {},
   })
-  await assert.rejects(lastRunFor([], { resultsDir: 'results' }, false), {
+  await assert.rejects(lastRunFor([]), {
     suggestion: /--start 'true /,
   })
 })

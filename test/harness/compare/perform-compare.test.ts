@@ -17,7 +17,7 @@ describe('the sides of compare', () => {
     const asked = [{}, { measure: true }, { resume: 'x' }, { measure: false }]
     assert.deepEqual(
       asked.map((given) => sidesFrom(['main', 'HEAD'], given)),
-      ['needed', 'always', 'always', 'never'].map((measure) => ({
+      ['if-possible', 'always', 'always', 'never'].map((measure) => ({
         base: 'main',
         candidate: 'HEAD',
         measure,
@@ -27,7 +27,11 @@ describe('the sides of compare', () => {
 
   test('need a base, but no candidate', () => {
     assert.equal(sidesFrom(['main'], {}).candidate, undefined)
-    assert.deepEqual(sidesFrom([], {}), { base: 'HEAD', candidate: undefined, measure: 'needed' })
+    assert.deepEqual(sidesFrom([], {}), {
+      base: 'HEAD',
+      candidate: undefined,
+      measure: 'if-possible',
+    })
   })
 
   test('are one commit with --aa', () => {

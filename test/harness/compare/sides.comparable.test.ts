@@ -50,7 +50,7 @@ describe('runs of two sides', () => {
     const refused = () =>
       comparableRuns(side('revision', {}), side('revision', { ...eight, ...elsewhere }))
     assert.throws(refused, /agents 3 against 8; machine bench-1 against elsewhere/)
-    assert.throws(refused, { suggestion: /--measure/ })
+    assert.throws(refused, { suggestion: /--no-measure/ })
   })
 
   test('that the user named are compared even if their settings differ', () => {

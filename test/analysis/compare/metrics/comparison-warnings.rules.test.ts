@@ -40,7 +40,7 @@ test('warnings count blocks for interleaved runs, and runs otherwise', () => {
   assert.match(warning('too-few-runs', { base: side(2) }), /^2 blocks:/)
   assert.match(warning('too-few-runs', { base: side(2), design: 'recorded' }), /^2 runs /)
   assert.match(warning('drift', { base: rising }), /first block .*Interleaving/)
-  assert.match(warning('drift', { base: rising, design: 'recorded' }), /first run .*--measure/)
+  assert.match(warning('drift', { base: rising, design: 'recorded' }), /first run .*interleave/)
 })
 
 test('a block is noisy below a quarter of the full weight', () => {

@@ -25,7 +25,7 @@ describe('swimbench compare on stored runs', () => {
     assert.equal(code, 0, stderr)
     assert.match(
       stdout,
-      /^main~1 \(\w{8}\) → main \(\w{8}\)\n✗ Regression: RTT p50 is [\d.]+ % slower \(/,
+      /^main~1 \(\w{8}\) → main \(\w{8}\) · stored results\n✗ Regression: RTT p50 is [\d.]+ % slower \(/,
     )
     assert.match(stdout, /^base: 10 runs of commit \w{8} · candidate: 10 runs of commit \w{8} /m)
     const page = /^ {2}report +(.+report\.html)$/m.exec(stdout)?.[1] ?? ''
@@ -77,7 +77,7 @@ describe('swimbench compare on stored runs', () => {
     const { code, stderr } = await compare(['main~1', 'main'])
     assert.equal(code, 1)
     assert.match(stderr, /agents\s+4\s+against\s+8/)
-    assert.match(stderr, /--measure/)
+    assert.match(stderr, /--no-measure/)
   })
 
   test('reports two names of the same commit, whether or not it has runs', async () => {
@@ -159,7 +159,7 @@ describe('swimbench compare --measure', () => {
     })
   })
 
-  test('measures two commits interleaved, finds the difference, and reuses the result later', async () => {
+  test('measures two commits interleaved, finds the difference, and reads the result later', async () => {
     await using folder = await temporaryFolder()
     const repository = await TinyRepository.create(folder.path)
     repository.commit({ delayUs: 0 }, { delayUs: 3000 })
@@ -186,7 +186,7 @@ describe('swimbench compare --measure', () => {
 
     const again = await cliInProcess([...args, '--no-measure', '--full'], options)
     assert.equal(again.code, 0, again.stderr)
-    assert.match(again.stderr, /^Reusing the measurement \S+; use --measure to measure again\.$/m)
+    assert.match(again.stderr, /^Reading the measurement \S+\.$/m)
     assert.match(again.stdout, /2\s+runs\s+of\s+each\s+side,\s+interleaved/)
   })
 })

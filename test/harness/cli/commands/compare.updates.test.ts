@@ -212,7 +212,7 @@ describe('with --updates', () => {
     )
   })
 
-  test('a resumed comparison keeps its workload, and an idle one does not reuse it', async () => {
+  test('a resumed comparison keeps its workload', async () => {
     const commits = [{}, { latency: 1.2 }]
     const first = await swimbench([...COMPARE, ...LOAD, '--update-bytes', '100'], commits, {
       out: 'resumed',
@@ -223,8 +223,6 @@ describe('with --updates', () => {
     })
     assert.deepEqual([first.code, second.result.verdict], [130, 'regression'])
     assert.deepEqual(second.runs.at(-1)?.updates, { rate: 20, bytes: 100 })
-    const idle = await swimbench<Comparison>(COMPARE, commits, { out: 'resumed' })
-    assert.equal(idle.result.isIdle, true)
   })
 
   for (const [name, bad, metric] of [

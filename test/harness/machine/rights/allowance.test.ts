@@ -32,10 +32,13 @@ const allowanceOf = (machine) =>
 const commandsOf = (missing) => missing?.remedy.split('\n').filter((_, at) => at % 2 === 1)
 
 test("one line lifts Ubuntu's defaults, and ptrace_scope only for another's process", async () => {
-  const { granted, missing, missingToAttach } = await allowanceOf({ files: UBUNTU })
+  const { may, missing, missingToAttach } = await allowanceOf({ files: UBUNTU })
   const line =
     'sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 kernel.perf_event_paranoid=1 kernel.kptr_restrict=0'
-  assert.deepEqual(granted, ['attachMembers'])
+  assert.deepEqual(
+    Object.keys(may).filter((right) => may[right]),
+    ['attachMembers'],
+  )
   assert.equal(missing?.reason, 'this machine does not let you capture packets or use perf events')
   assert.deepEqual(commandsOf(missing), [line, 'sudo env "PATH=$PATH" "HOME=$HOME" swimbench run'])
   assert.equal(commandsOf(missingToAttach)?.[0], `${line} kernel.yama.ptrace_scope=0`)

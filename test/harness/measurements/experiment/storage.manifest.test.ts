@@ -4,7 +4,6 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import {
   differences,
-  hasSameScenarios,
   pinConditions,
   storedInvocation,
 } from '../../../../harness/measurements/experiment/storage.ts'
@@ -42,17 +41,6 @@ test('the owner locks the folder, and its latest arguments and options are store
   }
   const { args, input } = await storedInvocation(folder.path)
   assert.deepEqual([args, input, locked], [['a'], { blocks: 2 }, [folder.path, folder.path]])
-})
-
-test('scenarios count as unchanged until a pinned file is edited', async () => {
-  await using folder = await temporaryFolder()
-  const file = join(folder.path, 'scenario.mjs')
-  writeFileSync(file, '1')
-  const same = [await hasSameScenarios(folder.path)]
-  await pin(folder.path, { scenarios: ['steady', file] })
-  same.push(await hasSameScenarios(folder.path))
-  writeFileSync(file, '22')
-  assert.deepEqual([...same, await hasSameScenarios(folder.path)], [true, true, false])
 })
 
 test('an option that was removed, or became an object, is a difference', () => {

@@ -1,18 +1,18 @@
 /** Which runs a comparison of two commits uses: an earlier measurement, recorded runs, or new ones on the mock executor. */
 import assert from 'node:assert/strict'
-import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
+import { comparisonDocument } from '../../../analysis/compare/report/comparison-document.ts'
 import { reportBlocks } from '../../../harness/compare/compare.ts'
 import { performCompare } from '../../../harness/compare/perform-compare.ts'
-import { allowance } from '../../../harness/machine/rights/this-process.ts'
 import { adapter, session } from '../../support/experiment-kinds.ts'
 import { mockContext, withRtt } from '../../support/mock-executor.ts'
 import { noVirtualNetwork, useMocks } from '../../support/mocks.ts'
 import { storeSide } from '../../support/sample-comparison.ts'
 import { makeRepository } from '../../support/stored-history.ts'
-import { openedFolder, temporaryFolder } from '../../support/temporary-folder.ts'
+import { temporaryFolder } from '../../support/temporary-folder.ts'
 
 useMocks(noVirtualNetwork)
 
@@ -62,27 +62,19 @@ async function compared(out: string, sides: string[], options: object, stopAt = 
   }
 }
 
-test('a finished measurement is reused for the same commits, unless the flags ask for another', async () => {
+test('two commits are measured every time, and --no-measure reads their newest measurement', async () => {
   const runs = async (options: object, sides = SIDES) =>
-    (await compared('reuse', sides, options)).runs
+    (await compared('again', sides, options)).runs
   await assert.rejects(runs({ measure: false }), { suggestion: /--no-measure/ })
-  assert.equal(await runs(flags()), 4)
-  assert.deepEqual(
-    [
-      await runs({}),
-      await runs(flags({ blocks: 1 })),
-      await runs(flags({ nodes: 3, measure: false })),
-    ],
-    [0, 0, 0],
-  )
-  assert.deepEqual(
-    [
-      await runs(flags({ blocks: 3 })),
-      await runs(flags({ blocks: 1, nodes: 3 })),
-      await runs(flags({ blocks: 1, measure: true })),
-    ],
-    [6, 2, 2],
-  )
+  const first = await compared('again', SIDES, flags())
+  assert.deepEqual([first.runs, first.result.isStored], [4, undefined])
+  // The ids tell the time only to the second.
+  await setTimeout(1000)
+  assert.equal(await runs(flags({ blocks: 1 })), 2)
+
+  const stored = await compared('again', SIDES, flags({ nodes: 3, measure: false }))
+  assert.deepEqual([stored.runs, stored.reportInput.sides.base.runs.length], [0, 1])
+  assert.match(comparisonDocument(stored.reportInput).title, /stored results/)
   for (const other of [
     ['main~2', 'main'],
     ['main~1', 'main~2'],
@@ -91,67 +83,13 @@ test('a finished measurement is reused for the same commits, unless the flags as
   }
 })
 
-test('a measurement is repeated after a variable has changed, except with --no-measure', async (t) => {
-  const runs = async (measure?: boolean) =>
-    (await compared('variables', SIDES, flags({ blocks: 1, measure }))).runs
-  assert.equal(await runs(), 2)
-  t.after(() => delete process.env['MALLOC_ARENA_TEST'])
-  process.env['MALLOC_ARENA_TEST'] = '3'
-  assert.deepEqual([await runs(false), await runs(), await runs()], [0, 2, 0])
+test('a measurement answers if nothing says how to start the program', async () => {
+  await compared('unstartable', SIDES, flags({ blocks: 1 }))
+  const { runs, result } = await compared('unstartable', SIDES, {})
+  assert.deepEqual([runs, result.isStored], [0, true])
 })
 
-test('a measurement is repeated if the builds give other code, or if it had fewer rights', async () => {
-  await using shared = await openedFolder()
-  const [library, calls] = [join(folder.path, 'library.js'), join(shared.path, 'calls')]
-  const options = flags({ blocks: 1, build: `printf b | tee -a ${calls}; cp ${library} plugin.js` })
-  const runs = async () => (await compared('builds', SIDES, options)).runs
-  writeFileSync(library, 'fast')
-  assert.deepEqual([await runs(), await runs()], [2, 0])
-  writeFileSync(library, 'slow')
-  assert.equal(await runs(), 2)
-  assert.equal(readFileSync(calls, 'utf8'), 'bb'.repeat(3))
-
-  for (const file of globSync(join(folder.path, 'builds/results/*/blocks.json'))) {
-    const stored = JSON.parse(readFileSync(file, 'utf8'))
-    stored.executed.base.rights.pop()
-    writeFileSync(file, JSON.stringify(stored))
-  }
-  assert.equal(await runs(), (await allowance()).granted.length > 0 ? 2 : 0)
-})
-
-test('a measurement is repeated after an uncommitted adapter was edited', async (t) => {
-  const own = join(folder.path, 'repository', 'swimbench.adapter.ts')
-  t.after(() => rmSync(own))
-  const save = (comment: string) =>
-    writeFileSync(own, `export { default } from ${JSON.stringify(adapter(folder.path))} ${comment}`)
-  const isReused = async (): Promise<boolean> => {
-    const { result, runs } = await compared('adapter', SIDES, { serial: true, blocks: 1 })
-    return runs === 0 && !result.isIdentical
-  }
-  save('')
-  assert.deepEqual([await isReused(), await isReused()], [false, true])
-  save('// edited')
-  assert.deepEqual([await isReused(), await isReused()], [false, true])
-})
-
-test('a measurement that lacked Valgrind is repeated once that is installed', async (t) => {
-  const { PATH } = process.env
-  t.after(() => Object.assign(process.env, { PATH }))
-  process.env['PATH'] = `${folder.path}:${PATH}`
-  const runsWith = async (version) => {
-    writeFileSync(join(folder.path, 'valgrind'), `#!/bin/sh\necho valgrind-${version}`, {
-      mode: 0o755,
-    })
-    return (await compared('counts', SIDES, flags())).runs
-  }
-  await runsWith('3.1.0')
-  const [file] = globSync(join(folder.path, 'counts/results/*/blocks.json'))
-  const stored = JSON.parse(readFileSync(file, 'utf8'))
-  writeFileSync(file, JSON.stringify({ ...stored, lacksValgrind: true }))
-  assert.deepEqual([await runsWith('3.1.0'), await runsWith('3.22.0')], [0, 4])
-})
-
-test('an interrupted measurement is not reused, but can be reported and resumed', async () => {
+test('an interrupted measurement does not answer, but can be reported and resumed', async () => {
   const resultsDir = join(folder.path, 'interrupted', 'results')
   const report = (id: string) =>
     reportBlocks(join(resultsDir, id), { resultsDir, tracesDir: resultsDir }, undefined)
@@ -176,7 +114,7 @@ test('an interruption before the first block has finished leaves nothing to comp
   await assert.rejects(compared('empty', SIDES, flags(), 'block-01'), { exitCode: 130 })
 })
 
-test('recorded runs are compared unless measurement flags are given', async () => {
+test('recorded runs are compared with --no-measure, or without a command to start', async () => {
   for (const [name, at] of Object.entries({ before: 1, after: 2 })) {
     const commit = { sha: shas[at], dirty: false, ref: null }
     await storeSide(join(folder.path, 'recorded'), { name, commit, runs: 1 })
@@ -189,39 +127,16 @@ test('recorded runs are compared unless measurement flags are given', async () =
   )
 })
 
-test('in a project that can be built, only enough runs or the same question prevent measuring', async (t) => {
-  const own = join(folder.path, 'repository', 'swimbench.adapter.ts')
-  writeFileSync(own, `export { default } from ${JSON.stringify(adapter(folder.path))}`)
-  t.after(() => rmSync(own))
-  for (const [at, runs] of [5, 6, 6].entries()) {
-    const commit = { sha: shas[at], dirty: false, ref: null }
-    await storeSide(join(folder.path, 'enough'), { name: `at${at}`, commit, runs })
-  }
-  const isStored = async (sides: string[], options = {}): Promise<boolean> => {
-    const { result, runs } = await compared('enough', sides, options)
-    return runs === 0 && !result.isIdentical
-  }
-  assert.equal(await isStored(SIDES), true)
-  assert.equal(await isStored(['main~2', 'main'], { nodes: 3 }), false)
-  assert.equal(await isStored(['main~2', 'main']), false)
-  assert.equal(await isStored(['main~2', 'main']), true)
-  assert.equal(await isStored(['main~2', 'main'], { margin: '20%' }), false)
-})
-
-test('recorded runs that give no verdict are measured anew, however many they are', async (t) => {
+test('a project with an adapter is measured, however many runs are recorded', async (t) => {
   const own = join(folder.path, 'repository', 'swimbench.adapter.ts')
   writeFileSync(own, `export { default } from ${JSON.stringify(adapter(folder.path))}`)
   t.after(() => rmSync(own))
   for (const at of [1, 2]) {
     const commit = { sha: shas[at], dirty: false, ref: null }
-    const change = (record) => ({
-      ...record,
-      rtt: { ...record.rtt, p50: 1e-4 * (1 + Number(record.id.at(-1))) },
-    })
-    await storeSide(join(folder.path, 'noisy'), { name: `at${at}`, commit, runs: 6, change })
+    await storeSide(join(folder.path, 'enough'), { name: `at${at}`, commit, runs: 6 })
   }
-  const { result } = await compared('noisy', SIDES, {})
-  assert.equal(result.options.design, 'interleaved')
+  const { result } = await compared('enough', SIDES, {})
+  assert.deepEqual([result.options.design, result.isStored], ['interleaved', undefined])
 })
 
 test('only a finished A/A test saves a noise floor, which binds later comparisons but not itself', async () => {

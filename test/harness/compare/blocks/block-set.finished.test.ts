@@ -7,9 +7,6 @@ import {
   readBlocks,
   storedPlan,
 } from '../../../../harness/compare/blocks/block-set.ts'
-import { FAILURE_FILE } from '../../../../harness/compare/stages.ts'
-import { lacksCounts } from '../../../../harness/compare/stored-answer.ts'
-import { COST_FOLDER } from '../../../../harness/store/recorded-folders.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
 const [base, candidate] = ['a', 'b'].map((name) => ({
@@ -28,7 +25,7 @@ function store(resultsDir: string, id: string, changes = {}) {
   writeFileSync(join(resultsDir, id, 'blocks.json'), JSON.stringify(set))
 }
 
-test('the newest measurement that reached its end or a verdict is reused', async () => {
+test('the newest measurement that reached its end or a verdict is found', async () => {
   await using folder = await temporaryFolder()
   const found: unknown[] = []
   for (const [id, changes] of Object.entries({
@@ -55,12 +52,4 @@ test('a measurement with missing blocks is complete only if it was stopped or ab
     outcomes.push((await readBlocks(await storedPlan(`${id}`, folder.path))).outcome)
   }
   assert.deepEqual(outcomes, ['interrupted', 'complete', 'complete'])
-})
-
-test('a measurement lacks its counts if counting failed, and not if it had no such stage', async () => {
-  await using folder = await temporaryFolder()
-  assert.equal(await lacksCounts(folder.path), false)
-  mkdirSync(join(folder.path, COST_FOLDER))
-  writeFileSync(join(folder.path, COST_FOLDER, FAILURE_FILE), 'the disk is full')
-  assert.equal(await lacksCounts(folder.path), true)
 })
