@@ -269,10 +269,9 @@ async function timedWorkload(
   if (budget === 0) refuse('--budget must be more than 0', 'Use a time such as 2m.')
   const primary = primaryOf(given) ?? []
   if (peers !== undefined) refuseScriptedMetrics(normalize ? ['bareRtt.p50'] : primary)
-  const isPlain = args[0] !== args[1] && !QUESTION_OPTIONS.some((name) => name in given)
   const question: Question = given.all
     ? { kind: 'all', stages: await laterStages(given), budgetMs: budget ?? ALL_BUDGET_MS }
-    : { kind: isPlain ? 'plain' : 'timed' }
+    : { kind: isPlain(args, given) ? 'plain' : 'timed' }
   const steady = given.all ? withoutUpdates(given) : given
   const runs = await interleavedRuns(valuesFor(steady), steady)
   const baseline = normalize !== undefined || primary.some((id) => needs(id, 'baseline'))
@@ -286,6 +285,12 @@ async function timedWorkload(
     // The untimed trials have no peers, so they would explain other work than was measured.
     explains: values.explain && peers === undefined,
   }
+}
+
+/** Whether the cost is counted first. The same name twice asks for an A/A test of the timings. */
+export function isPlain([base, candidate]: readonly string[], given: GivenOptions): boolean {
+  const isSelf = base !== undefined && base === candidate
+  return !isSelf && !QUESTION_OPTIONS.some((name) => name in given)
 }
 
 const COST_OPTIONS = ['measure', 'blocks', 'budget', 'explain', 'html', 'markdown', 'csv', 'junit']

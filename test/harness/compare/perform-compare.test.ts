@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { compareOptions, sidesFrom } from '../../../harness/compare/perform-compare.ts'
+import { compareOptions, isPlain, sidesFrom } from '../../../harness/compare/perform-compare.ts'
 import { readOptions, withDefaults } from '../../../harness/machine/option.ts'
 import { interleavedRuns } from '../../../harness/measurements/options.ts'
 
@@ -41,6 +41,12 @@ describe('the sides of compare', () => {
     assert.throws(() => sidesFrom(['a', 'b'], { aa: true }), /--aa .*CANDIDATE/)
     assert.throws(() => sidesFrom(['a'], { aa: true, measure: false }), /cannot be used with --aa/)
   })
+})
+
+test('the cost is counted first also without sides, but not for an A/A test or a named question', () => {
+  for (const sides of [[], ['HEAD'], ['main', 'HEAD']]) assert.ok(isPlain(sides, {}), String(sides))
+  assert.ok(!isPlain(['main', 'main'], {}))
+  for (const given of [{ aa: true }, { scenario: 'crash' }]) assert.ok(!isPlain([], given))
 })
 
 describe('the options of compare', () => {
