@@ -290,6 +290,8 @@ const comparison = readonlyObject({
   timingBound: z.number().optional(),
   /** The members of each timed cluster, if they ran without faults, updates or scripted peers. */
   steadyMembers: z.number().int().positive().optional(),
+  /** With `steadyMembers`: the longest time for which a cluster was timed. Absent before version 0.17.0. */
+  steadyDurationS: z.number().optional(),
   /** Set if the last `run` of the same code had a higher median RTT, with the conditions of the comparison that explain it. */
   lowerThanRun: z
     .object({ runP50S: z.number(), because: z.array(z.enum(['awake', 'realtime'])).readonly() })

@@ -314,13 +314,17 @@ export function idleMark(runs: readonly RunRecord[]): { readonly isIdle?: true }
 }
 
 /** Any other workload is one that the user has named. */
-export function steadyMark(runs: readonly RunRecord[]): Pick<Comparison, 'steadyMembers'> {
+export function steadyMark(
+  runs: readonly RunRecord[],
+): Pick<Comparison, 'steadyMembers' | 'steadyDurationS'> {
   const [first] = runs
   const isSteady = runs.every(
     ({ config, faults, updates, peers }) =>
       config.scenario === 'steady' && faults.length === 0 && !updates && !peers,
   )
-  return first && isSteady ? { steadyMembers: first.config.nodes } : {}
+  if (first === undefined || !isSteady) return {}
+  const steadyDurationS = Math.max(...runs.map(({ durationS }) => durationS))
+  return { steadyMembers: first.config.nodes, steadyDurationS }
 }
 
 /** Marks a verdict on RTTs of our agent, unless every ping carried trace context and so went through the protocol. */

@@ -31,6 +31,7 @@ import { decisionOf, VERDICT_WORDS } from './comparison-verdict.ts'
 import { metricTable, zerosText } from './metric-table.ts'
 import { remarksOf } from './remarks.ts'
 import { rowTable } from './row-table.ts'
+import { stagesText } from './scope.ts'
 import { bisectCommands, sectionTable } from './section-blocks.ts'
 import { segmentChangeBlocks } from './segment-changes.ts'
 import { seriesBlocks, shownSeries } from './series-table.ts'
@@ -129,8 +130,10 @@ export function comparisonDocument(input: ComparisonReportInput, noise = ''): Do
   }
 }
 
-function titleOf({ base, candidate, isStored }: Comparison): string {
-  return `${base} → ${candidate}${isStored ? ' · stored results' : ''}`
+function titleOf(comparison: Comparison): string {
+  const sides = `${comparison.base} → ${comparison.candidate}`
+  const stages = stagesText(comparison)
+  return stages === '' ? sides : `${sides} · ${stages}`
 }
 
 function opened(detail: Part | undefined): Part | undefined {

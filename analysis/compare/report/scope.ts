@@ -1,4 +1,4 @@
-/** What a comparison did not measure. That is no warning, so it has no mark, and the summary gives it one line. */
+/** What a comparison measured, and what it did not. That is no warning, so it has no mark, and the summary gives it one line. */
 
 import { namesOf, reachOf } from '../../cost/judgement/describe-coverage.ts'
 import { formatDuration, listed, plural } from '../../formatting/format.ts'
@@ -21,6 +21,15 @@ const UNRUN_PREFIXES = {
   'error-return': 'an error return in ',
 } as const
 
+/** The stages that ran, for the title. Empty if none did. */
+export function stagesText(comparison: Comparison): string {
+  const { isStored, isIdentical, cost, metrics, isTraced } = comparison
+  if (isStored) return 'stored results'
+  if (isIdentical) return ''
+  const isTimed = metrics.some(({ base, candidate }) => base.runs + candidate.runs > 0)
+  return [cost && 'counted', isTimed && 'timed', isTraced && 'traced'].filter(Boolean).join(', ')
+}
+
 /** Sentences, of which the most specific to the commit comes first. */
 export function scopeOf(comparison: Comparison): string[] {
   const { isIdentical, reason, unjudged = [], isIdle, isAckedEarly, cost } = comparison
@@ -35,9 +44,11 @@ export function scopeOf(comparison: Comparison): string[] {
 }
 
 /** The default workload, which a user who passed no flag may not know. Empty for any other. */
-export function workloadText({ steadyMembers, reason, failures }: Comparison): string {
+export function workloadText(comparison: Comparison): string {
+  const { steadyMembers, steadyDurationS, reason, failures } = comparison
   if (steadyMembers === undefined || reason !== undefined || failures) return ''
-  return `Timed in healthy clusters of ${plural(steadyMembers, 'member')}, with no faults and no added load.`
+  const duration = steadyDurationS ? ` for ${Math.max(1, Math.round(steadyDurationS))} s` : ''
+  return `Timed${duration} in healthy clusters of ${plural(steadyMembers, 'member')}, with no faults and no added load.`
 }
 
 /** Why a reader who remembers the RTT of `run` finds a lower one here. Empty if they do not. */

@@ -90,8 +90,11 @@ test('runs are described by their commits', () => {
 })
 
 test('only runs without faults, updates or peers are marked as steady', () => {
-  const steady = { config: { scenario: 'steady', nodes: 8 }, faults: [] }
-  assert.deepEqual(steadyMark([steady, steady]), { steadyMembers: 8 })
+  const steady = { config: { scenario: 'steady', nodes: 8 }, faults: [], durationS: 3 }
+  assert.deepEqual(steadyMark([steady, { ...steady, durationS: 10 }]), {
+    steadyMembers: 8,
+    steadyDurationS: 10,
+  })
   for (const other of [
     { faults: [{}] },
     { updates: {} },

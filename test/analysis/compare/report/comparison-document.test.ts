@@ -18,7 +18,7 @@ describe('the document of a comparison', () => {
   const document = comparisonDocument(sampleView({ change: 0.2 }))
 
   test('says what was compared, and the verdict', () => {
-    assert.equal(document.title, 'main (aaaaaaaa) → HEAD (bbbbbbbb)')
+    assert.equal(document.title, 'main (aaaaaaaa) → HEAD (bbbbbbbb) · timed')
     assert.equal(document.verdict?.tone, 'bad')
     assert.equal(document.verdict?.word, 'Regression')
     assert.match(document.verdict?.text ?? '', /^RTT p50 is 18\.7 % slower \(124 µs → 148 µs\)$/)

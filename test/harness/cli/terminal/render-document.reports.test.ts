@@ -213,7 +213,7 @@ test('a comparison gives the verdict first, and then the metrics', () => {
   const document = withFiles(comparisonDocument(sampleView({ change: 0.2 })), files)
   assert.equal(
     renderDocument(document, { columns: 80, paint: plain }),
-    `main (aaaaaaaa) → HEAD (bbbbbbbb)
+    `main (aaaaaaaa) → HEAD (bbbbbbbb) · timed
 ✗ Regression: RTT p50 is 18.7 % slower (124 µs → 148 µs)
 base: what there was · candidate: what came of it · 10 blocks · margin ±5 %
 
