@@ -60,6 +60,8 @@ export const executed = z.object({
       isWholeChange: z.boolean(),
     })
     .optional(),
+  /** For a candidate without `unused`: changed source files that the member neither compiles in nor loads. Absent up to version 0.16.0. */
+  unrun: z.array(z.string()).readonly().optional(),
 })
 
 export type Executed = z.infer<typeof executed>

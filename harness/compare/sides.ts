@@ -251,6 +251,7 @@ export function measuredSides(measured: MeasuredBlocks): ComparedSides {
       ...shortageWarnings(measured),
       ...stopped,
       ...suppliedCode(measured),
+      ...unrunCode(measured),
     ],
     findings: isSelf
       ? []
@@ -278,6 +279,12 @@ function suppliedCode({ executed }: MeasuredBlocks): Finding[] {
   const paths = Object.keys(supplied).filter((path) => CODE_FILE.test(path))
   const message = `a commit that lacks ${shortList(paths)} ran with the working tree's`
   return paths.length > 0 ? [{ code: 'code-supplied', message, advice: null }] : []
+}
+
+function unrunCode({ executed }: MeasuredBlocks): Finding[] {
+  const paths = executed?.candidate?.unrun ?? []
+  const message = `changed, but neither compiled in nor loaded at start-up: ${shortList(paths)}`
+  return paths.length > 0 ? [{ code: 'change-not-run', message, advice: null }] : []
 }
 
 /** One warning per side, because a side that fails usually does so in the same way each time. */

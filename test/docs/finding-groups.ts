@@ -73,8 +73,8 @@ export const GROUPS: readonly Group[] = [
     title: 'The change was not measured',
     remedy:
       "Check that the adapter's `build` makes the program that its `command` starts, from files that git tracks. If the code did not run, choose a [scenario](scenarios.md) or settings that reach it.",
-    kinds: `shared-file identical-programs change-not-built change-partly-used other-program cost-unreached less-work
-      work-undone`,
+    kinds: `shared-file identical-programs change-not-built change-partly-used change-not-run other-program cost-unreached
+      less-work work-undone`,
   },
   {
     title: 'There is too little evidence',

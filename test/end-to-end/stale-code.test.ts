@@ -126,3 +126,20 @@ test('a version stamp gives values only to versions', async (t) => {
   ])
     assert.equal(isStamp(text), false, text)
 })
+
+test('changed source files that the member does not use are listed, but no generator or test', async (t) => {
+  const files = {
+    'member.js': nodeMember("require('./used.js')"),
+    'used.js': '',
+    'tool.js': '',
+    'generate.js': '',
+    'used.test.js': '',
+  }
+  const shop = await project(t, files, 'node generate.js')
+  const unrunAfter = async (...names: string[]) => {
+    write(shop.root, Object.fromEntries(names.map((name) => [name, 'let edited'])))
+    return (await shop.sides('HEAD', { open: undefined })).candidate.executed.unrun
+  }
+  assert.equal(await unrunAfter('used.js', 'generate.js', 'used.test.js'), undefined)
+  assert.deepEqual(await unrunAfter('tool.js'), ['tool.js'])
+})

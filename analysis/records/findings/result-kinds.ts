@@ -30,6 +30,7 @@ export const RESULT_KINDS = {
   'identical-programs': ofUser('Both sides built the same program'),
   'change-not-built': ofSwimbench('The runs override a changed default, or the member’s build does not use a changed file', DENIES, { storedAs: ['default-changed'] }),
   'change-partly-used': ofUser('The program does not use one of the changed files, and both sides have older code that is not in git', SCOPE),
+  'change-not-run': ofUser('A changed source file is neither compiled into the member, nor loaded or imported by it', SCOPE),
   'other-program': ofSwimbench('A side may not have run the author’s program: a derived build gave another, or an ignored file or a variable that it needs differs', DENIES, {
     storedAs: ['ignored-input', 'may-share-program'],
   }),

@@ -42,7 +42,7 @@ export async function checkPrograms(
   if (base.revision.checkout === candidate.revision.checkout || (await areIdentical(builds)))
     return builds
   refuseAuthorsFiles(builds, repository)
-  const unused = await judgeAuthorsCode(builds)
+  const unusedFiles = await judgeAuthorsCode(builds)
   const saved = findSharedState(builds)
   if (saved !== undefined) {
     refuseUnmeasured(
@@ -88,7 +88,7 @@ export async function checkPrograms(
   const findings = findingsOfLastRun(unlikeRun)
   for (const { message, advice } of findings) observer.note(`Warning: ${message}. ${advice}`)
   if (!candidate.executed) return builds
-  const added = { ...(findings.length > 0 && { unlikeRun }), ...(unused && { unused }) }
+  const added = { ...(findings.length > 0 && { unlikeRun }), ...unusedFiles }
   return { base, candidate: { ...candidate, executed: { ...candidate.executed, ...added } } }
 }
 

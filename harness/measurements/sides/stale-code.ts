@@ -4,11 +4,13 @@
  */
 import { lstatSync } from 'node:fs'
 import { basename, isAbsolute, join, relative } from 'node:path'
-import { CODE_FILE, type Executed } from '../../../analysis/records/executed.ts'
+import { CODE_FILE, COMPILED, type Executed } from '../../../analysis/records/executed.ts'
+import { isMemberSource } from '../../building/checkout/commit-files.ts'
 import { pinnedVersions, withoutOwnVersion } from '../../building/checkout/requirements.ts'
 import { readManifest } from '../../building/libraries/checkout.ts'
 import { UserError } from '../../machine/errors.ts'
 import { isWithin, nearestExisting } from '../../machine/files/read.ts'
+import { ADAPTER_FILE } from '../../subjects/project-folder.ts'
 import { authorsCode, isVersionStamp, LIBRARY, releasedPackages } from './authors-code.ts'
 import { MANIFEST } from './executed-files.ts'
 import { changedInputs } from './identical-builds.ts'
@@ -27,10 +29,12 @@ const PATCH_OR_ARCHIVE = /\.(?:patch|diff|whl|tgz|tar\.\w+|zip|gem)$/
 /** The author's files by the released package or the library that they belong to. All others have no name. */
 type Code = ReadonlyMap<string | undefined, readonly string[]>
 
-/** Throws if that code may be stale. Otherwise returns the changed files that it could be made from, if there are any. */
-export async function judgeAuthorsCode(builds: Builds): Promise<Executed['unused']> {
+/** Throws if that code may be stale. Otherwise returns the changed files that the program does not use. */
+export async function judgeAuthorsCode(
+  builds: Builds,
+): Promise<Pick<Executed, 'unused' | 'unrun'>> {
   const [before, after] = [builds.base.inputs, builds.candidate.inputs]
-  if (before === undefined || after === undefined) return undefined
+  if (before === undefined || after === undefined) return {}
   const sides: Pair = [before, after]
   const changed = changedInputs(builds).filter((path) => !isOnlyRelease(path, sides))
   const [ofOne, ofOther] = [builds.base, builds.candidate].map(builtCode)
@@ -45,21 +49,33 @@ export async function judgeAuthorsCode(builds: Builds): Promise<Executed['unused
   )
   for (const source of changed) refuseCopy(source, code, sides)
   const rewrites = await rewritesSinceBase(builds.base, before.built.repository)
-  const suspects = changed
-    .filter((source) => !used.has(source) && !TEST_FILE.test(source))
-    .flatMap((source) =>
-      olderCode(source, code, sides, rewrites)
-        .slice(0, 1)
-        .map((older) => ({ source, older })),
-    )
-  if (suspects[0] === undefined) return undefined
-  return {
+  const others = changed.filter((source) => !used.has(source) && !TEST_FILE.test(source))
+  const suspects = others.flatMap((source) =>
+    olderCode(source, code, sides, rewrites)
+      .slice(0, 1)
+      .map((older) => ({ source, older })),
+  )
+  if (suspects[0] === undefined) {
+    // Equal builds do not show which of the changed files were compiled.
+    const unrun = skipped.size > 0 ? [] : others.filter((source) => cannotRun(source, after))
+    return unrun.length > 0 ? { unrun } : {}
+  }
+  const unused = {
     files: suspects.map(({ source }) => source),
     older: nameOf(suspects[0].older, sides),
     isWholeChange: !changed.some(
       (path) => used.has(path) || (MANIFEST.test(path) && ofOne !== ofOther),
     ),
   }
+  return { unused }
+}
+
+/** Whether an unused file is code without any effect on the member. A script that the build has read may have generated a part of it. */
+function cannotRun(source: string, { built, isObserved }: Inputs): boolean {
+  const { commit, hasBuilt, reads } = built
+  if (!isObserved || !commit.ids.has(source) || !isMemberSource(source)) return false
+  if (basename(source) === ADAPTER_FILE) return false
+  return COMPILED.test(source) || !hasBuilt || reads?.has(source) === false
 }
 
 /** An installed copy has the content of one side. Outside a released package, the names of the file and its folder suffice. */

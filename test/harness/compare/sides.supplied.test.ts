@@ -20,3 +20,14 @@ test('a comparison names the code that a commit got from the working tree, but n
   const [note] = notesOn({ 'Cargo.lock': '1', 'examples/member.rs': '2' })
   assert.deepEqual(note.match(/\S+\.\w+/g), ['examples/member.rs'])
 })
+
+test('a comparison names the changed files that the member does not use', () => {
+  const revision = { name: 'a', checkout: 'a', commit: null }
+  const notesOf = (unrun?: string[]) => {
+    const executed = { candidate: { files: [], unrun } }
+    const measured = { base: revision, candidate: revision, blocks: [], planned: 1, executed }
+    return measuredSides(measured).warnings.filter(({ code }) => code === 'change-not-run')
+  }
+  assert.deepEqual(notesOf(), [])
+  assert.match(notesOf(['tool.py'])[0].message, /: tool\.py$/)
+})
