@@ -33,10 +33,12 @@ export function remarksOf(comparison: Comparison, decision: ComparisonDecision):
   const isInHeadline = ({ code, message }: Finding): boolean =>
     (code === 'too-few-runs' && fewRunsStatement(comparison) !== undefined) ||
     [sentence, ...details].some((text) => text.includes(message))
+  // Counts, failures and traced changes give their answer with any number of blocks.
+  const isRefuted = ({ code }: Finding): boolean => code === 'too-few-runs' && mark !== 'attention'
   const findings = [
     ...caveats,
     ...stored.filter((one) => !caveats.some(({ message }) => message === one.message)),
-  ].filter((one) => !isInHeadline(one))
+  ].filter((one) => !isInHeadline(one) && !isRefuted(one))
   const changesDefault = comparison.flaws?.some(({ kind }) => kind === 'default-changed')
   const onlyCandidateExits = failures?.base.failed === 0 && candidateExitsAtStart(failures)
   const placeOf = (finding: Finding): 'warning' | 'scope' | 'limit' => {

@@ -28,3 +28,11 @@ test('failed runs are no warning if they are all starts of the candidate', () =>
   }
   assert.deepEqual([shown(0, 5), shown(0, 4), shown(1, 5)], [0, 1, 1])
 })
+
+test('a regression does not come with the advice to measure more for a verdict', () => {
+  const warnings = [{ code: 'too-few-runs', message: 'a verdict needs at least 6', advice: null }]
+  const comparison = { verdict: 'regression', metrics: [], options: {}, warnings, flaws: [] }
+  const isShown = (mark) =>
+    JSON.stringify(remarksOf(comparison, { mark, sentence: '' })).includes('at least 6')
+  assert.deepEqual(['attention', 'bad'].map(isShown), [true, false])
+})
