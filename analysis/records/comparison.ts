@@ -123,6 +123,8 @@ export const change = readonlyObject({
   caller: z.string().optional(),
   /** For a function: it is an event loop, or its work only moved to or from another caller. It is never named as a cause. */
   isIncidental: z.literal(true).optional(),
+  /** For a counter or gauge: the 95 % interval of `candidate` − `base`. Absent before version 0.17.0. */
+  interval: interval.optional(),
   /** For a counter or gauge of `compare --all` that changed in the runs with updates. */
   stage: z.literal('updates').optional(),
   /** For the number of a system call per cycle: the time in it per cycle, under the tracer. Absent if a thread idles in it. */

@@ -6,12 +6,16 @@ import { mean } from 'simple-statistics'
 import { MARGIN_FACTORS } from '../../judgement/margins.ts'
 import type { Change, CompareOptions, RunValues, Side } from '../../records/comparison.ts'
 import { meanDifference } from '../../statistics/mean-difference.ts'
-import { studentTWithin } from '../../statistics/student-t.ts'
+import { studentTQuantile, studentTWithin } from '../../statistics/student-t.ts'
 import { blocksOf, type ValueReader, valuesOf } from '../metrics/compare-metric.ts'
 import { BLOCKS_MIN } from '../metrics/judge.ts'
 import { FAMILY_ALPHA, type Levels } from './shift.ts'
 
 const RATES = { update: 'perUpdate', cycle: 'perCycle', second: 'perSecond' } as const
+
+const CONFIDENCE = 0.95
+
+type Shift = Levels & Pick<Change, 'interval'>
 
 export function counterChanges(base: Side, candidate: Side, options: CompareOptions): Change[] {
   const runs = [...base.runs, ...candidate.runs]
@@ -21,7 +25,7 @@ export function counterChanges(base: Side, candidate: Side, options: CompareOpti
   const [counterNames, gaugeNames] = [namesOf('values'), namesOf('gauges')]
   const alpha = FAMILY_ALPHA / (counterNames.length + gaugeNames.length)
   const isPaired = options.design === 'interleaved'
-  const shift = (read: ValueReader, margins: number): Levels | undefined => {
+  const shift = (read: ValueReader, margins: number): Shift | undefined => {
     const threshold = options.margin * margins * (isPaired ? 1 : MARGIN_FACTORS.drift)
     const blocks = blocksOf(base, candidate, read)
     const before = isPaired ? blocks.map((one) => one.base) : valuesOf(base.runs, read)
@@ -60,12 +64,12 @@ function directionOf({ base, candidate }: Levels): Change['verdict'] {
   return candidate > base ? 'regression' : 'improvement'
 }
 
-/** The two means, if their relative difference reaches the threshold and a t test shows more than half of it. */
+/** The two means and the interval of their difference, if their relative difference reaches the threshold and a t test shows more than half of it. */
 function shiftOf(
   before: number[],
   after: number[],
   { isPaired, threshold, alpha }: { isPaired: boolean; threshold: number; alpha: number },
-): Levels | undefined {
+): Shift | undefined {
   if (Math.min(before.length, after.length) < BLOCKS_MIN) return undefined
   const levels = { base: mean(before), candidate: mean(after) }
   // Above a hundredth of the level, asinh is a logarithm. It also takes zero and negative values.
@@ -74,5 +78,8 @@ function shiftOf(
   const difference = meanDifference(scaled(before), scaled(after), isPaired)
   const change = difference.mean * Math.sign(levels.candidate - levels.base)
   const p = 1 - studentTWithin((change - threshold / 2) / difference.error, difference.degrees)
-  return change >= threshold && p <= alpha ? levels : undefined
+  if (!(change >= threshold && p <= alpha)) return undefined
+  const { mean: center, error, degrees } = meanDifference(before, after, isPaired)
+  const halfWidth = studentTQuantile(CONFIDENCE, degrees) * error
+  return { ...levels, interval: [center - halfWidth, center + halfWidth] }
 }

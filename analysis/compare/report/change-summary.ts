@@ -17,6 +17,14 @@ const LABELS: Partial<Record<Change['kind'], string>> = {
   counter: 'Counters',
 }
 
+/** The counters and gauges whose meaning the contract defines. */
+const KNOWN_COUNTERS: ReadonlyMap<string, Pick<Change, 'name'> & Partial<Pick<Change, 'unit'>>> =
+  new Map([
+    ['allocatedBytes', { name: 'allocated memory', unit: 'bytes' }],
+    ['liveBytes', { name: 'live memory', unit: 'bytes' }],
+    ['broadcastQueue', { name: 'queued broadcasts' }],
+  ])
+
 const NOTES_MAX = 2
 /** Only the details name such a function. */
 const INCIDENTAL = "a thread's loop"
@@ -37,17 +45,17 @@ export function secondaryChanges({
 
 /** A change in a counter, or one that the untimed trials found. Those list only what is beyond their own margins. */
 export function changeRow(change: Change): Row {
-  const { kind, name, unit, base, candidate, verdict } = change
+  const { kind, name, base, candidate, interval = null, verdict } = change
   return {
     id: name,
     name: `${subjectOf(change)} ${periodText(change)}`,
-    unit,
+    unit: inWords(change).unit,
     better: candidate > base === (verdict === 'regression') ? 'lower' : 'higher',
     scale: 'difference',
     base,
     candidate,
     change: candidate - base,
-    interval: null,
+    interval,
     margin: 0,
     verdict,
     clause: changeSentence(change),
@@ -76,8 +84,14 @@ export function notesText({ changes = [] }: Comparison, headline: string): strin
   return `Note: ${clauses.slice(0, NOTES_MAX).join(', and ')}.${rest}`
 }
 
+/** A known counter with its plain name and its unit. The JSON keeps those that the member reported. */
+function inWords(change: Change): Change {
+  return change.kind === 'counter' ? { ...change, ...KNOWN_COUNTERS.get(change.name) } : change
+}
+
 /** Names from the subject keep their case. */
-function subjectOf({ kind, name, unit, isIncidental }: Change): string {
+function subjectOf(change: Change): string {
+  const { kind, name, unit, isIncidental } = inWords(change)
   if (isIncidental) return `CPU in ${INCIDENTAL}`
   if (kind === 'function') return `CPU in ${shortName(name)}`
   const subjects: Partial<Record<Change['kind'], string>> = {
@@ -153,7 +167,7 @@ export function flameGraphPart(diff: ProfileDiff | undefined): Part | undefined 
 /** Describes a change in a counter, or one that the untimed trials found. */
 function trialText(change: Change): string {
   const { kind, name, bytesEach } = change
-  const title = kind === 'metric' ? subjectOf(change) : name
+  const title = kind === 'metric' || kind === 'counter' ? subjectOf(change) : name
   const sizeNote =
     bytesEach === undefined
       ? ''
@@ -161,7 +175,8 @@ function trialText(change: Change): string {
   return `${title}${callerText(change)}: ${levelTexts(change).join(' → ')} ${periodText(change)}${sizeNote}`
 }
 
-function levelTexts({ base, candidate, unit }: Change): string[] {
+function levelTexts(change: Change): string[] {
+  const { base, candidate, unit } = inWords(change)
   const format = unit === 'seconds' ? formatDuration : unit === 'bytes' ? wholeBytes : formatNumber
   return [base, candidate].map((value) => (value === 0 ? '0' : format(value)))
 }

@@ -34,7 +34,7 @@ const gauge = (mean: number) => ({ gauges: [{ name: 'g', mean, max: mean }] })
 describe('changes in counters', () => {
   test('are per update under load, and otherwise per cycle', () => {
     const change = { kind: 'counter', name: 'n', unit: 'count' }
-    assert.deepEqual(
+    assert.partialDeepStrictEqual(
       changes(
         () => counter(1000, { updates: 10 }),
         () => counter(1020, { updates: 10 }),
@@ -46,7 +46,16 @@ describe('changes in counters', () => {
         () => counter(8, { cycles: 2 }),
         () => counter(0, { cycles: 2 }),
       ),
-      [{ ...change, base: 4, candidate: 0, per: 'cycle', verdict: 'improvement' }],
+      [
+        {
+          ...change,
+          base: 4,
+          candidate: 0,
+          interval: [-4, -4],
+          per: 'cycle',
+          verdict: 'improvement',
+        },
+      ],
     )
   })
 
@@ -75,6 +84,18 @@ describe('changes in counters', () => {
         (block) => counter(1.03 * (100 + 30 * block)),
       ).length,
       1,
+    )
+  })
+
+  test('have the t interval of their difference', () => {
+    const [{ interval }] = changes(
+      () => counter(100),
+      (block) => counter(block % 2 ? 190 : 210),
+    )
+    // The differences have a standard error of 10 / √7, and t is 2.365.
+    assert.deepEqual(
+      interval.map((end) => end.toFixed(1)),
+      ['91.1', '108.9'],
     )
   })
 

@@ -55,6 +55,26 @@ test('a doubled RTT', () => {
   ])
 })
 
+test('a counter of the contract has a plain name, its unit and its interval', () => {
+  const levels = { base: 1024, candidate: 3072, interval: [1536, 2560], verdict: 'regression' }
+  const counter = {
+    kind: 'counter',
+    name: 'allocatedBytes',
+    unit: 'count',
+    per: 'cycle',
+    ...levels,
+  }
+  const document = storedComparisonDocument({ ...DOUBLED, changes: [counter] })
+  assert.deepEqual(rowsIn(document, 'Results')[1], [
+    'allocated memory per probe cycle',
+    '1.00 KiB',
+    '3.00 KiB',
+    '+2.00 KiB',
+    '+1.50 KiB … +2.50 KiB',
+  ])
+  assert.doesNotMatch(JSON.stringify(document), /allocatedBytes/)
+})
+
 test('the changes that the trials found', () => {
   const changes = CHANGES.map((one) => ({ ...one, verdict: 'regression' }))
   assert.deepEqual(rowsIn(storedComparisonDocument({ ...DOUBLED, changes }), 'Results'), [
