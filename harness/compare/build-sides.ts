@@ -8,7 +8,7 @@ import { clusterNeeds } from '../run/scenarios/planned-scenario.ts'
 import type { Sides } from './blocks/block-trials.ts'
 import type { Pairing } from './blocks/round.ts'
 import { beforeSizing, withFastProbes } from './blocks/sizing.ts'
-import type { Plan, Request } from './plan.ts'
+import type { Plan } from './plan.ts'
 
 export type BuiltSides = Pick<Pairing, 'builds'> & Pick<Plan, 'settings'>
 
@@ -25,7 +25,7 @@ export async function checkContracts(sides: Sides, signal: AbortSignal): Promise
 
 /** Faster probes have shorter RTTs, so fast probes are used only if both sides support them. */
 export async function buildSides(
-  plan: (Plan | Request) & Pick<Plan, 'revisions'>,
+  plan: Plan,
   prefersFastProbes = plan.sizing !== undefined,
 ): Promise<BuiltSides> {
   const { repositoryFolder, revisions, signal, observer, runOptions } = plan
@@ -38,6 +38,7 @@ export async function buildSides(
     needs,
     isRemote: Boolean(hosts),
     startsAlone: !hosts && !peers,
+    skipsIdentical: !plan.measuresIdentical,
   }
   const settings = prefersFastProbes ? withFastProbes(runOptions, plan.settings) : plan.settings
   await requireNetworkOfRuns(Object.values(revisions), runOptions, plan)

@@ -35,12 +35,17 @@ export type CommitFiles = {
 export const TEST =
   /(?:^|\/)(?:tests?|spec|__tests__|docs?)\/|(?:^|\/)test_[^/]*$|[._](?:test|spec)\.\w+$/
 
-/** Prose and its pictures, the settings of git and CI, and tests that only a test runner compiles. */
-const INERT: readonly RegExp[] = [
+/** Documents and their pictures. */
+const PROSE: readonly RegExp[] = [
   /\.(?:md|markdown|rst|adoc)$/i,
   /(?:^|\/)(?:README|LICEN[CS]E|COPYING|NOTICE|NOTES|TODO|CHANGELOG|AUTHORS|CODEOWNERS)(?:\.txt)?$/,
   /^LICEN[CS]E-[\w-]+(?:\.txt|\.csv)?$/,
   /^docs?\/.*\.(?:txt|png|jpe?g|gif|svg|pdf)$/,
+]
+
+/** Prose, the settings of git and CI, and tests that only a test runner compiles. */
+const INERT: readonly RegExp[] = [
+  ...PROSE,
   /^\.(?:github|circleci)\/.*\.ya?ml$/,
   /^\.(?:gitignore|gitlab-ci\.yml|golangci\.ya?ml|editorconfig)$/,
   /^\.?(?:rustfmt|clippy|deny)\.toml$/,
@@ -79,6 +84,10 @@ export async function listCommit(repository: string, checkout: string): Promise<
 export function differingPaths(one: Ids, other: Ids): string[] {
   const paths = new Set([...one.keys(), ...other.keys()])
   return [...paths].filter((path) => one.get(path) !== other.get(path))
+}
+
+export function isProse(path: string): boolean {
+  return PROSE.some((prose) => prose.test(path))
 }
 
 /** Whether the file can be no part of a member. */
