@@ -45,6 +45,9 @@ const soakReading = readonlyObject({
   levels: z.partialRecord(measure, z.number()),
 })
 
+/** `packets` is absent on loopback without a capture. */
+const activity = z.object({ packets: z.number().optional(), probes: z.number() })
+
 /** One attempt to take a member of one side through all phases. */
 export const costRun = readonlyObject({
   side: z.enum(['base', 'candidate']),
@@ -69,6 +72,8 @@ export const costRun = readonlyObject({
   hasStoppedTimers: z.boolean().optional(),
   /** Where a member may rightly do less than was planned: the share of the updates, probe cycles or answers that it did. */
   done: z.partialRecord(phaseName, z.number()).optional(),
+  /** Among copies: the packets and the reported probes of an average member, per second. Absent up to version 0.16.0. */
+  activity: z.partialRecord(phaseName, activity).optional(),
   /** The instructions that one allocated byte would cost the garbage collector, which is off. Absent without a collector. */
   bytePrice: z.number().optional(),
   /** Only in a soak. */
@@ -259,6 +264,7 @@ export function parseCostMeasurement(text: string): Stored<CostMeasurement> {
 export type CostMeasurement = z.infer<typeof costMeasurement>
 export type CostPhaseName = z.infer<typeof phaseName>
 export type CostMeasure = z.infer<typeof measure>
+export type CostActivity = z.infer<typeof activity>
 export type CostRun = z.infer<typeof costRun>
 export type Measurable = NonNullable<CostRun['offers']>[number]
 export type CostValues = Partial<Record<CostMeasure, number>>

@@ -28,7 +28,9 @@ const PACKET_SHARE_MIN = 0.6
 /** What the measured member and an average copy spent in one window. */
 type Window = Pick<MeasuredPhase, 'profile'> & {
   readonly own: Reading
-  readonly copy: Pick<Reading, 'totals' | 'durationMs' | 'packets'>
+  readonly copy: Pick<Reading, 'totals' | 'durationMs'> & { readonly probes: number }
+  /** Undefined on loopback without a capture. */
+  readonly packetsPerS: { readonly own: number; readonly copy: number } | undefined
 }
 
 export class CopyPhases implements Repeatable {
@@ -115,13 +117,8 @@ export class CopyPhases implements Repeatable {
     const roundMs = (members - 1) * protocol.probeIntervalMs
     const windowMs = Math.min(IDLE.msMax, roundMs * Math.max(1, Math.round(IDLE.ms / roundMs)))
     await waitFor(IDLE.settleMs, signal)
-    const { loopbackPackets } = this.#metered
-    const before = await loopbackPackets?.()
     const window = await this.#measure('idle', [], () => waitFor(windowMs, signal))
-    const { own, copy } = window
-    const rates = loopbackPackets
-      ? this.#loopbackRates(before, await loopbackPackets())
-      : { own: own.packets / own.durationMs, copy: copy.packets / copy.durationMs }
+    const { own, packetsPerS: rates } = window
     if (rates?.copy === 0) throw new WorkUndone('stopped probing', 'its members sent nothing')
     const ownShare = rates ? rates.own / rates.copy : 1
     if (ownShare < PACKET_SHARE_MIN)
@@ -130,17 +127,6 @@ export class CopyPhases implements Repeatable {
     const phase = phaseOf('idle', window, equivalentMs, equivalentMs / protocol.probeIntervalMs)
     const gapsMs = this.#copies([]).flatMap((member) => probeGapMs(member) ?? [])
     return gapsMs.length === 0 ? phase : { ...phase, done: protocol.probeIntervalMs / mean(gapsMs) }
-  }
-
-  /** The packets between two readings, of the measured member and of an average copy. Undefined without a capture. */
-  #loopbackRates(
-    before: ReadonlyMap<string, number> | undefined,
-    after: ReadonlyMap<string, number> | undefined,
-  ): { readonly own: number; readonly copy: number } | undefined {
-    if (before === undefined || after === undefined) return undefined
-    const packetsOf = (member: string): number =>
-      (after.get(member) ?? 0) - (before.get(member) ?? 0)
-    return { own: packetsOf(this.#metered.measured), copy: mean(this.#copies([]).map(packetsOf)) }
   }
 
   /** The members publish in turn. */
@@ -222,10 +208,13 @@ export class CopyPhases implements Repeatable {
     leaving: readonly string[],
     perform: () => Promise<void>,
   ): Promise<Window> {
-    const { measured, meterOf, signal } = this.#metered
-    const meters = [measured, ...this.#copies(leaving)].map(meterOf)
+    const { measured, meterOf, probes, loopbackPackets, signal } = this.#metered
+    const others = this.#copies(leaving)
+    const meters = [measured, ...others].map(meterOf)
+    const packetsBefore = await loopbackPackets?.()
     const stopProfiler = await this.#metered.profile(name)
     await Promise.all(meters.map((meter) => meter.begin()))
+    const probesBefore = mean(others.map(probes))
     await perform()
     signal.throwIfAborted()
     const end = (meter: Meter): Promise<Reading> => meter.end()
@@ -233,9 +222,28 @@ export class CopyPhases implements Repeatable {
     const copy = {
       totals: meanOf(copies.map(({ totals }) => totals)),
       durationMs: mean(copies.map(({ durationMs }) => durationMs)),
-      packets: mean(copies.map(({ packets }) => packets)),
+      probes: mean(others.map(probes)) - probesBefore,
     }
-    return { own, copy, profile: await stopProfiler() }
+    const profile = await stopProfiler()
+    if (loopbackPackets === undefined) {
+      const rateOf = ({ packets, durationMs }: Reading): number => perSecond(packets, durationMs)
+      return {
+        own,
+        copy,
+        profile,
+        packetsPerS: { own: rateOf(own), copy: mean(copies.map(rateOf)) },
+      }
+    }
+    const packetsAfter = await loopbackPackets()
+    if (!packetsBefore || !packetsAfter) return { own, copy, profile, packetsPerS: undefined }
+    const rateOf = (member: string): number =>
+      perSecond((packetsAfter.get(member) ?? 0) - (packetsBefore.get(member) ?? 0), copy.durationMs)
+    return {
+      own,
+      copy,
+      profile,
+      packetsPerS: { own: rateOf(measured), copy: mean(others.map(rateOf)) },
+    }
   }
 
   /** Starts the actions at even distances, and waits for all of them. */
@@ -261,7 +269,7 @@ export class CopyPhases implements Repeatable {
 /** The copies' totals are converted to a window of `durationMs`, so that one amount of work divides all of them. */
 function phaseOf(
   name: CostPhaseName,
-  { own, copy, profile }: Window,
+  { own, copy, packetsPerS, profile }: Window,
   durationMs: number,
   work: number,
 ): MeasuredPhase {
@@ -271,7 +279,15 @@ function phaseOf(
     ...(instructions !== undefined && { instructions }),
     ...(syscalls !== undefined && { syscalls }),
   }
-  return { name, work, totals, durationMs, functions: own.functions, profile }
+  const activity = {
+    ...(packetsPerS && { packets: packetsPerS.copy }),
+    probes: perSecond(copy.probes, copy.durationMs),
+  }
+  return { name, work, totals, durationMs, activity, functions: own.functions, profile }
+}
+
+function perSecond(count: number, durationMs: number): number {
+  return (1000 * count) / durationMs
 }
 
 function scaled(values: CostValues, factor: number): CostValues {

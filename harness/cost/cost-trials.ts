@@ -292,8 +292,9 @@ export function inBaseCycles(
 
 function valuesOf(
   phases: readonly MeasuredPhase[],
-): Pick<CostRun, 'phases' | 'work' | 'done' | 'readings'> {
+): Pick<CostRun, 'phases' | 'work' | 'done' | 'readings' | 'activity'> {
   const soaked = phases.flatMap(({ name, readings }) => (readings ? [[name, readings]] : []))
+  const active = phases.flatMap(({ name, activity }) => (activity ? [[name, activity]] : []))
   const perWork = ({ name, totals, work }: MeasuredPhase) =>
     COST_MEASURES.flatMap((measure) => {
       const total = totals[measure]
@@ -303,6 +304,7 @@ function valuesOf(
     })
   return {
     ...(soaked.length > 0 && { readings: Object.fromEntries(soaked) }),
+    ...(active.length > 0 && { activity: Object.fromEntries(active) }),
     phases: Object.fromEntries(phases.map((one) => [one.name, Object.fromEntries(perWork(one))])),
     work: Object.fromEntries(phases.map(({ name, work }) => [name, work])),
     done: Object.fromEntries(

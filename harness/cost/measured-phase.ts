@@ -2,7 +2,12 @@
 
 import type { CountedFunction } from '../../analysis/cost/readers/parse-callgrind.ts'
 import { type Failure, failureOf } from '../../analysis/judgement/failures/failure.ts'
-import type { CostPhaseName, CostValues, SoakReading } from '../../analysis/records/cost.ts'
+import type {
+  CostActivity,
+  CostPhaseName,
+  CostValues,
+  SoakReading,
+} from '../../analysis/records/cost.ts'
 import type { Profile } from '../../analysis/stacks/profile.ts'
 
 export type MeasuredPhase = {
@@ -15,6 +20,8 @@ export type MeasuredPhase = {
   readonly durationMs?: number | undefined
   /** Where a member may rightly do less than was planned: the share of the updates or probe cycles that it did. */
   readonly done?: number
+  /** Only among copies. */
+  readonly activity?: CostActivity
   /** Only under Valgrind. */
   readonly functions?: readonly CountedFunction[] | undefined
   /** Only in a soak. */

@@ -34,6 +34,8 @@ export type MeteredCluster = {
   publish(member: string): void
   /** The updates that a member has reported, without its own. */
   receipts(member: string): number
+  /** The probes that a member has reported so far. */
+  probes(member: string): number
   /** The mean time between a member's probes so far. Undefined unless it has reported at least two. */
   probeGapMs(member: string): number | undefined
   /** Starts a profiler if this is the phase to profile. The result stops it. */
@@ -124,6 +126,7 @@ export function attachMeters(spec: MeterSpec, parts: MeterParts): MeteredCluster
       cluster.publish(member, payload)
     },
     receipts: (member) => reports.receipts.get(member)?.size ?? 0,
+    probes: (member) => reports.probesSentNs.get(member)?.length ?? 0,
     probeGapMs(member) {
       const sentNs = reports.probesSentNs.get(member) ?? []
       if (sentNs.length < 2) return undefined

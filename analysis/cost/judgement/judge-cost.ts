@@ -12,6 +12,7 @@ import {
   COST_MEASURES,
   COST_PHASES,
   type Cost,
+  type CostActivity,
   type CostMeasurement,
   type CostPhaseName,
   type CostRun,
@@ -93,16 +94,18 @@ export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgeme
   ]
   const cells = profiles.flatMap((one) => one.cells)
   const values = profiles.flatMap((one) => one.values)
-  const lessWork = profiles.flatMap((one) => one.lessWork)
   const undecided = cells.filter(({ verdict }) => verdict === 'inconclusive')
   const mayBeWorse = undecided.filter(({ worse }) => worse === 'suspicion')
   const shortfall = shortfallOf([...judgedRuns(stored), ...(second?.runs ?? [])], values)
   const has = (verdict: Verdict): boolean => cells.some((cell) => cell.verdict === verdict)
+  const undone = profiles.flatMap((one) => one.lessWork)
+  const isSaving = has('improvement') && !has('regression')
+  const lessWork =
+    undone.length === 0 && isSaving ? omittedWorkFindings(judgedRuns(stored)) : undone
   const isUndecided =
     mayBeWorse.length > 0 ||
     undecided.some(({ mustBePrecise, better }) => mustBePrecise || better === 'suspicion')
-  const opposite =
-    has('improvement') && !has('regression') ? oppositeFindings(stored, cells, criteria) : []
+  const opposite = isSaving ? oppositeFindings(stored, cells, criteria) : []
   const verdict = has('regression')
     ? 'regression'
     : shortfall !== undefined || lessWork.length > 0 || opposite.length > 0
@@ -365,6 +368,28 @@ function lessWorkFindings(runs: readonly CostRun[]): SideFinding[] {
     const message = `the candidate ${symptom}, and so does only ${formatPercent(share)} of the base's work`
     return [{ code: 'less-work', message, advice: null }]
   })
+}
+
+/**
+ * Copies run by their own timers, so a member that stops probing looks cheap. Turnover comes last, and shows a late stop too.
+ * Without reported probes, fewer packets may also be the saving itself, so they only leave the answer open.
+ */
+function omittedWorkFindings(runs: readonly CostRun[]): SideFinding[] {
+  const findings = (['idle', 'turnover'] as const).flatMap((phase): SideFinding[] => {
+    const ratesOf = (side: CostRun['side'], kind: keyof CostActivity): number[] =>
+      runs.flatMap((run) => (run.side === side ? (run.activity?.[phase]?.[kind] ?? []) : []))
+    const kind = ratesOf('base', 'probes').some((rate) => rate > 0) ? 'probes' : 'packets'
+    const [base, candidate] = [ratesOf('base', kind), ratesOf('candidate', kind)]
+    if (base.length === 0 || candidate.length === 0) return []
+    const share = mean(candidate) / mean(base)
+    if (!(share < WORK_SHARE_MIN && Math.max(...candidate) < Math.min(...base))) return []
+    const message = `the candidate sends only ${formatPercent(share)} of the base's ${kind} in the ${phase} phase, so its saving may be omitted work`
+    if (kind === 'probes') return [{ code: 'less-work', message, advice: null }]
+    const advice =
+      'Check that its members keep probing: compare without --cost, and with --duration 30s.'
+    return [{ code: 'cost-undecided', message, advice }]
+  })
+  return findings.slice(0, 1)
 }
 
 /**

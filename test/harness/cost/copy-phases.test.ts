@@ -24,6 +24,7 @@ function phasesOf({
       // Ends each wait at once, but not the phase.
       signal: Object.defineProperty(AbortSignal.abort(), 'throwIfAborted', { value() {} }),
       meterOf: (member) => ({ begin() {}, end: () => readingOf(member) }),
+      probes: () => 0,
       probeGapMs: () => 200,
       profile: () => () => {},
       ...metered,
@@ -34,6 +35,23 @@ function phasesOf({
 
 test('copies that probe at twice their interval have done half of the idle work', async () => {
   assert.equal((await phasesOf({ probeGapMs: () => 400 }).perform('idle')).done, 0.5)
+})
+
+test('a phase has the packets and probes of an average copy, also on loopback', async () => {
+  let readings = 0
+  // The first three readings are those of the copies before the window.
+  const probes = () => (readings++ < 3 ? 7 : 57)
+  assert.deepEqual((await phasesOf({ probes }).perform('idle')).activity, {
+    packets: 10,
+    probes: 5,
+  })
+
+  const totals = [100, 300]
+  const loopbackPackets = () => {
+    const total = totals.shift()
+    return new Map([...'abcd'].map((member) => [member, total]))
+  }
+  assert.equal((await phasesOf({ loopbackPackets }).perform('idle')).activity.packets, 20)
 })
 
 test('copies that receive half of the updates have done half of that work', async () => {

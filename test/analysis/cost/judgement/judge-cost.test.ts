@@ -179,3 +179,18 @@ test("an improvement at rest stands, without a check mark, if the base's resting
   assert.equal(without('base', cheaperAtRest, notPerformed)[0], 'inconclusive')
   assert.equal(without('base', { 'join.instructions': 0.5 }, hidden)[0], 'inconclusive')
 })
+
+test('a saving among copies is no improvement if its members have become quieter', () => {
+  const judged = (base, candidate, factor = 0.5) => {
+    const factors = { 'turnover.instructions': factor }
+    const sides = [{ factors, activity: { turnover: candidate } }, { activity: { turnover: base } }]
+    const { verdict, evidence } = judge(measuredCost(...sides, { among: 'copies' }))
+    return [verdict, ...evidence.findings.map(({ code }) => code)]
+  }
+  const [reporting, silent] = [5, 0].map((probes) => ({ packets: 20, probes }))
+  assert.deepEqual(judged(reporting, { packets: 8, probes: 0 }), ['inconclusive', 'less-work'])
+  assert.deepEqual(judged(silent, { packets: 8, probes: 0 }), ['inconclusive', 'cost-undecided'])
+  assert.deepEqual(judged(reporting, { packets: 8, probes: 5 }), ['improvement'])
+  assert.deepEqual(judged(silent, { packets: 19, probes: 0 }), ['improvement'])
+  assert.deepEqual(judged(silent, { packets: 8, probes: 0 }, 2), ['regression'])
+})
