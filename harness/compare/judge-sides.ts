@@ -34,7 +34,7 @@ import type { ComparisonReportInput } from '../../analysis/compare/report/compar
 import { withDecision } from '../../analysis/compare/report/comparison-verdict.ts'
 import { segmentChanges } from '../../analysis/compare/report/segment-changes.ts'
 import { METRIC_CHECKS } from '../../analysis/compare/sections/checks.ts'
-import { costSectionStage, withCostSection } from '../../analysis/compare/sections/cost-section.ts'
+import { withCostSection } from '../../analysis/compare/sections/cost-section.ts'
 import { countersUnderLoad } from '../../analysis/compare/sections/judge-metrics.ts'
 import { evidenceOf, withSections } from '../../analysis/compare/sections/judge-sections.ts'
 import {
@@ -203,12 +203,12 @@ function judgeAll(
   const judgedElsewhere = METRIC_CHECKS.map(({ metric }) => metric)
   const steady = compareSides(base.side, candidate.side, options, { judgedElsewhere })
   const timed = withSections(steady, stages, margin)
-  const values = cost === undefined ? timed : withCostSection(timed, cost, margin)
+  const { values, ...ofCost } = withCostSection(timed, cost, margin)
   const counts = plainCounts(cost, margin)
   const asPlain = { ...options, ...(plan?.sequential && STEADY_DESIGN) }
   const levelledOff = refutedGrowth(counts?.cost, trials)
   const plain = compareSides(base.side, candidate.side, asPlain, { levelledOff })
-  const otherStages = [costSectionStage(cost, margin), plainRegressions(values, plain, counts)]
+  const otherStages = [ofCost, plainRegressions(values, plain, counts)]
   return { values, evidence: evidenceOf(stages), counts, otherStages }
 }
 

@@ -28,6 +28,7 @@ import {
 } from '../../records/findings/finding.ts'
 import { RUN_KINDS } from '../../records/findings/run-kinds.ts'
 import { isOnlyMoved } from '../metrics/series-rules.ts'
+import { type Reason, reasonFor } from './answer-reason.ts'
 import {
   hasOneProgram,
   isCostAlone,
@@ -42,9 +43,9 @@ import { weighedChanges } from './weigh-trials.ts'
 /** Only the stage that measures the primary metrics has `failures` and a `shortfall`. */
 export type StageResult = ComparisonEvidence & { readonly changes?: readonly Change[] }
 
-/** `ruling` has the answer, the mark and the exit codes. Its sentence only names missing evidence, and a report words the rest. */
+/** `ruling` has the answer, its reason, the mark and the exit codes. Its sentence only names missing evidence, and a report words the rest. */
 export type Decided = { readonly comparison: Comparison; readonly ruling: Ruling }
-export type Ruling = ComparisonDecision & { readonly answer: Answer }
+export type Ruling = ComparisonDecision & { readonly answer: Answer; readonly because: Reason }
 
 const { passed, error, inconclusive, failed } = EXIT_CODES
 
@@ -129,6 +130,7 @@ export function ruleOn(
   return {
     ...decision,
     answer,
+    because: reasonFor(answer, comparison, findings),
     exitCodes: { none, regression: gated, 'any-regression': gated, inconclusive: strict },
   }
 }

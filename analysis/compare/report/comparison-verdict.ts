@@ -29,11 +29,10 @@ export function withDecision(judged: Decided): Comparison {
 }
 
 function worded({ comparison, ruling }: Decided): ComparisonDecision {
-  const { sentence: missing, answer, ...decision } = ruling
-  const { result, details, nextStep } = statementOf(comparison, answer)
+  const { sentence: missing, because: _, ...decision } = ruling
+  const { result, details, nextStep } = statementOf(comparison, ruling)
   return {
     ...decision,
-    answer,
     sentence: decision.mark === 'good' || !nextStep ? result : `${result}; ${nextStep}`,
     // Advice ends with a full stop, and a stored detail does not.
     details: [...details, comparison.rttPreventedBy ? '' : missing]
@@ -41,7 +40,7 @@ function worded({ comparison, ruling }: Decided): ComparisonDecision {
       .map((text) =>
         (startsWithName(text, comparison) ? text : asSentence(text)).replace(/\.$/, ''),
       ),
-    label: VERDICT_WORDS[answer],
+    label: VERDICT_WORDS[ruling.answer],
   }
 }
 
@@ -51,6 +50,6 @@ function startsWithName(text: string, { metrics = [] }: Comparison): boolean {
 }
 
 /** The answer of the timed runs, for the time until the explanation is ready. It has no mark, which that may still change. */
-export function interimText({ comparison, ruling: { answer } }: Decided): string {
-  return `${VERDICT_WORDS[answer]}: ${statementOf(comparison, answer).result}.`
+export function interimText({ comparison, ruling }: Decided): string {
+  return `${VERDICT_WORDS[ruling.answer]}: ${statementOf(comparison, ruling).result}.`
 }

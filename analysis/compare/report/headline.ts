@@ -1,4 +1,4 @@
-/** Words each answer: the worst row, or whatever stood in the way of the rows, and the next step. */
+/** Words the reason for each answer, whatever stood in the way of a ✓, and the next step. */
 
 import { costMetricNamed } from '../../cost/metrics/cost-metrics.ts'
 import {
@@ -11,13 +11,15 @@ import { presentOf } from '../../documents/document.ts'
 import { formatPercent, plural } from '../../formatting/format.ts'
 import { boundClause, changeClause, marginText } from '../../formatting/metric-text.ts'
 import { candidateExitsAtStart, failureSentences } from '../../judgement/failures/failed-runs.ts'
-import type { Answer, Comparison, MetricComparison } from '../../records/comparison.ts'
+import type { Comparison, MetricComparison } from '../../records/comparison.ts'
 import { TAIL_METRIC } from '../../records/tail.ts'
 import { siteClause } from '../../round-trips/sites.ts'
 import { MEMORY_GROWTH } from '../changes/trial-changes.ts'
-import { hasOneProgram, isCostAlone } from '../judgement/comparison.ts'
+import type { Reason } from '../judgement/answer-reason.ts'
+import { hasOneProgram } from '../judgement/comparison.ts'
+import type { Ruling } from '../judgement/decide-comparison.ts'
 import { CPU_METRIC, CPU_WORDING, type RankedRow, rowsOf, sizeOf } from '../judgement/rows.ts'
-import { looksWorse, rulesOutRegression } from '../judgement/timing-rules.ts'
+import { looksWorse } from '../judgement/timing-rules.ts'
 import { standIn, UNTIMED } from '../judgement/without-rtt.ts'
 import { countsForVerdict } from '../metrics/compare-sides.ts'
 import { isNotWorse } from '../metrics/leaning.ts'
@@ -37,24 +39,33 @@ const STEPS_BY_FINDING: Readonly<Record<string, string>> = {
   'cost-undecided': 'try --cost with more --blocks',
   'less-work': 'check that the commit means to do less',
 }
-/** With these findings, the counts neither show nor rule out a regression. */
-const OPEN_COUNTS = ['cost-undecided', 'less-work', 'cost-opposite', 'stopped-early']
 const NO_RESULT: Statement = { result: '', details: [] }
 
-const STATEMENTS: Readonly<Record<Answer, (comparison: Comparison) => Statement>> = {
-  regression,
-  improvement,
-  'no-regression': noRegression,
-  'not-measured': withoutAnswer,
-  inconclusive: withoutAnswer,
+const STATEMENTS: Readonly<Record<Reason, (comparison: Comparison) => Statement>> = {
+  identical: identicalStatement,
+  'shared-file': () => NO_RESULT,
+  unreached: () => NO_RESULT,
+  untimed: withoutRtt,
+  'worse-section': worseSection,
+  'worse-row': regression,
+  'better-row': improvement,
+  'no-worse': noRegression,
+  'open-row': openRow,
+  'open-counts': openCounts,
+  'open-section': openSection,
+  'open-cost': openCost,
+  'open-timings': (comparison) => seriesStatement(comparison) ?? openTimings(comparison),
 }
 
-export function statementOf(comparison: Comparison, answer: Answer): Statement {
-  if (comparison.isIdentical) return identicalStatement(comparison)
-  const untimed = withoutRtt(comparison, answer)
-  const main = withFailures(untimed ?? STATEMENTS[answer](comparison), comparison, answer)
+export function statementOf(comparison: Comparison, ruling: Ruling): Statement {
+  const { answer, because } = ruling
+  const ofRows = STATEMENTS[because](comparison)
+  if (because === 'identical') return ofRows
+  const main = withFailures(unlessNoise(ofRows, comparison, ruling), comparison, ruling)
   // The reason for a missing RTT is then a warning, which has room for its remedy.
-  const [caveat] = caveatsOf(comparison).filter(({ code }) => !untimed || code !== 'rtt-unmeasured')
+  const [caveat] = caveatsOf(comparison).filter(
+    ({ code }) => because !== 'untimed' || code !== 'rtt-unmeasured',
+  )
   // If both sides keep failing, that is why anything else is missing.
   const isExplained = answer === 'regression' || comparison.failures?.blamed === 'both'
   if (caveat === undefined || (isExplained && main.result !== '')) return main
@@ -64,25 +75,16 @@ export function statementOf(comparison: Comparison, answer: Answer): Statement {
   return { result: message, nextStep, details: [advice ?? '', main.result, ...main.details] }
 }
 
-/** What the runs showed. It follows the caveat or the failure that stands in the way of a ✓. */
-function withoutAnswer(comparison: Comparison): Statement {
-  const { verdict, reason, flaws = [], extraRows = [] } = comparison
-  const has = (...kinds: string[]): boolean => flaws.some(({ kind }) => kinds.includes(kind))
-  if (has('shared-file') || (has('cost-unreached') && reason === undefined)) return NO_RESULT
-  const isOpen = verdict === 'inconclusive' || has(...OPEN_COUNTS) || extraRows.some(looksWorse)
-  if (isOpen) return inconclusive(comparison)
-  return verdict === 'improvement' ? improvement(comparison) : noRegression(comparison)
+/** More runs cannot find a change between two sides that are one program. Runs that are missing keep their advice. */
+function unlessNoise(statement: Statement, comparison: Comparison, { because }: Ruling): Statement {
+  const asksForRuns = because.startsWith('open-') && statement.nextStep
+  if (!asksForRuns || !hasOneProgram(comparison) || comparison.reason !== undefined)
+    return statement
+  return { ...statement, nextStep: 'any difference between the sides is noise' }
 }
 
-function sharedOneFile({ flaws = [] }: Comparison): boolean {
-  return flaws.some(({ kind }) => kind === 'shared-file')
-}
-
-/** Says what was judged in place of the RTT. A regression names its own row. */
-function withoutRtt(comparison: Comparison, answer: Answer): Statement | undefined {
-  const { rttPreventedBy, sections } = comparison
-  if (!rttPreventedBy || sections || answer === 'regression' || sharedOneFile(comparison))
-    return undefined
+/** Says what was judged in place of the RTT. */
+function withoutRtt(comparison: Comparison): Statement {
   const cpu = standIn(comparison)
   if (cpu === undefined) return { result: UNTIMED, details: [] }
   const named = { ...cpu, ...CPU_WORDING }
@@ -97,10 +99,10 @@ function stepAfterFinding(code: string, { cost }: Comparison): string | undefine
 }
 
 /** Failed runs lead, except beside a regression that is not theirs. The sections of `--all` state their own. */
-function withFailures(main: Statement, comparison: Comparison, answer: Answer): Statement {
-  const { failures, sections, verdict, reason } = comparison
-  if (failures === undefined || sharedOneFile(comparison)) return main
-  if (sections && verdict === 'regression') return main
+function withFailures(main: Statement, comparison: Comparison, ruling: Ruling): Statement {
+  const { failures, reason } = comparison
+  const { answer, because } = ruling
+  if (!failures || because === 'shared-file' || because === 'worse-section') return main
   const [result = '', ...details] = failureSentences(failures)
   if (answer === 'regression' && failures.blamed !== 'candidate')
     return { ...main, details: [...main.details, result, ...details] }
@@ -114,12 +116,13 @@ function withFailures(main: Statement, comparison: Comparison, answer: Answer): 
   return { result, nextStep, details: [...details, ...ofOthers] }
 }
 
+function worseSection(comparison: Comparison): Statement {
+  const nextStep = comparison.commits && 'the bisect command below finds the commit'
+  return { result: sectionHeadline(comparison, 'regression'), nextStep, details: [] }
+}
+
 function regression(comparison: Comparison): Statement {
-  const { sections, verdict, commits, flaws = [] } = comparison
-  if (sections && verdict === 'regression') {
-    const nextStep = commits && 'the bisect command below finds the commit'
-    return { result: sectionHeadline(comparison, verdict), nextStep, details: [] }
-  }
+  const { verdict, flaws = [] } = comparison
   const ofSeries = verdict === 'regression' && seriesStatement(comparison)
   if (ofSeries) return ofSeries
   const rows = rowsOf(comparison).filter((row) => row.verdict === 'regression')
@@ -230,35 +233,30 @@ function noRegression(comparison: Comparison): Statement {
   return seriesStatement(comparison) ?? { result, details: possibleGains(comparison) }
 }
 
-/** More runs cannot find a change between two sides that are one program. Runs that are missing keep their advice. */
-function inconclusive(comparison: Comparison): Statement {
-  const statement = openQuestion(comparison)
-  if (!hasOneProgram(comparison) || comparison.reason !== undefined || !statement.nextStep)
-    return statement
-  return { ...statement, nextStep: 'any difference between the sides is noise' }
+function openRow({ extraRows = [] }: Comparison): Statement {
+  const result = extraRows.find(looksWorse)?.clause ?? ''
+  return { result, nextStep: 'measure again, with a larger --budget', details: [] }
 }
 
-function openQuestion(comparison: Comparison): Statement {
-  const { sections, cost, verdict, reason, extraRows = [] } = comparison
-  if (verdict !== 'inconclusive' || rulesOutRegression(comparison)) {
-    const row = extraRows.find(looksWorse)
-    if (row)
-      return { result: row.clause, nextStep: 'measure again, with a larger --budget', details: [] }
-    const counted = cost ? openCostClause(cost) : ''
-    return { result: counted && `so far, ${counted}`, details: [] }
+function openCounts({ cost }: Comparison): Statement {
+  const counted = cost ? openCostClause(cost) : ''
+  return { result: counted && `so far, ${counted}`, details: [] }
+}
+
+function openSection(comparison: Comparison): Statement {
+  const nextStep = 'the table says why, and a longer --budget may decide'
+  return { result: sectionHeadline(comparison, 'inconclusive'), nextStep, details: [] }
+}
+
+function openCost({ cost, reason, flaws = [] }: Comparison): Statement {
+  if (reason) {
+    const nextStep = 'swimbench compare --resume latest makes any missing runs'
+    return { result: reason, nextStep, details: [] }
   }
-  if (sections) {
-    const nextStep = 'the table says why, and a longer --budget may decide'
-    return { result: sectionHeadline(comparison, verdict), nextStep, details: [] }
-  }
-  if (cost === undefined || !isCostAlone(comparison))
-    return seriesStatement(comparison) ?? openTimings(comparison)
-  const nextStep = reason
-    ? 'swimbench compare --resume latest makes any missing runs'
-    : 'try more --blocks, or a wider --margin'
   // More runs would not make the values of different work comparable.
-  const isLessWork = comparison.flaws?.some(({ kind }) => kind === 'less-work')
-  return { result: reason ?? (isLessWork ? '' : openCostClause(cost)), nextStep, details: [] }
+  const isLessWork = flaws.some(({ kind }) => kind === 'less-work')
+  const result = cost && !isLessWork ? openCostClause(cost) : ''
+  return { result, nextStep: 'try more --blocks, or a wider --margin', details: [] }
 }
 
 function decisiveMetrics({ metrics = [], options }: Comparison): MetricComparison[] {

@@ -3,7 +3,11 @@
 import { cellsOf, isListed, leadingCell } from '../../cost/judgement/cost-cells.ts'
 import { costClause, culpritOf, sizedClause } from '../../cost/judgement/describe-change.ts'
 import { coverageClause, unreachedFindings } from '../../cost/judgement/describe-coverage.ts'
-import { concludeCost, failedCounting } from '../../cost/judgement/judge-cost.ts'
+import {
+  type CostJudgement,
+  concludeCost,
+  failedCounting,
+} from '../../cost/judgement/judge-cost.ts'
 import { costMetricId } from '../../cost/metrics/cost-metrics.ts'
 import { MEASURES, mainMeasure } from '../../cost/metrics/measures.ts'
 import { formatCount } from '../../formatting/format.ts'
@@ -13,59 +17,57 @@ import type { Comparison, Section } from '../../records/comparison.ts'
 import type { Cost } from '../../records/cost.ts'
 import { evidenceFor } from '../../records/evidence.ts'
 import { effectOf } from '../../records/findings/finding.ts'
-import { settle } from '../judgement/comparison.ts'
+import { type Settled, settle } from '../judgement/comparison.ts'
 import { type Counted, findingsOfCounts } from '../judgement/counted-stage.ts'
 import type { StageResult } from '../judgement/decide-comparison.ts'
 
 /** The cost runs, or a text that says why there are none. `flags` are those with which `bisect` builds the same subject. */
 export type CostStage = (Counted & { readonly flags: readonly string[] }) | string
 
-/** What the section needs for a ✓ of the whole, and its findings. */
-export function costSectionStage(stage: CostStage | undefined, margin: number): StageResult {
-  if (stage === undefined) return { required: [], findings: [] }
-  const name = 'the cost section'
-  if (typeof stage === 'string')
-    return { required: [evidenceFor(name, false, { reason: stage })], findings: [] }
-  const { verdict, evidence } = concludeCost(stage, { margin, isGate: true })
-  const { failures } = settle({ verdict }, evidence)
+const EVIDENCE = 'the cost section'
+
+/**
+ * Appends the section to `timed`, and returns what a ✓ of the whole needs from it. Its failures, other findings and gaps make it
+ * inconclusive, and with it the whole. A comparison of an early release has no such `stage`.
+ */
+export function withCostSection(
+  timed: Comparison,
+  stage: CostStage | undefined,
+  margin: number,
+): Required<Pick<StageResult, 'required' | 'findings'>> & { readonly values: Comparison } {
+  if (stage === undefined) return { values: timed, required: [], findings: [] }
+  if (typeof stage === 'string') {
+    const values = withSection(timed, { verdict: 'unmeasured', summary: stage })
+    return { values, required: [evidenceFor(EVIDENCE, false, { reason: stage })], findings: [] }
+  }
+  const judgement = concludeCost(stage, { margin, isGate: true })
+  const { cost, verdict, evidence } = judgement
+  const settled = settle({ verdict }, evidence)
   const missing = (evidence.required ?? []).filter(({ isPresent }) => !isPresent)
   const essential = missing.filter(({ isEssential }) => isEssential)
   const names = (essential.length > 0 ? essential : missing).map((one) => one.name).join(', ')
   return {
-    required: [evidenceFor(name, !names, names ? { reason: `it lacks ${names}` } : {})],
-    findings: verdict === 'regression' ? [] : findingsOfCounts(stage, evidence, failures),
+    values: { ...withSection(timed, sectionOf(stage, judgement, settled)), cost },
+    required: [evidenceFor(EVIDENCE, !names, names ? { reason: `it lacks ${names}` } : {})],
+    findings: verdict === 'regression' ? [] : findingsOfCounts(stage, evidence, settled.failures),
   }
 }
 
-/** Appends the section. Its failures, other findings and gaps make it inconclusive, and with it the whole. */
-export function withCostSection(
-  comparison: Comparison,
-  stage: CostStage,
-  margin: number,
-): Comparison {
-  const { section, cost } = judgeStage(stage, margin)
-  const verdicts = section.verdict === 'unmeasured' ? [] : [comparison.verdict, section.verdict]
-  return {
-    ...comparison,
-    verdict: worstOf(verdicts) ?? comparison.verdict,
-    sections: [...(comparison.sections ?? []), section],
-    ...(cost && { cost }),
-  }
+function withSection(timed: Comparison, section: Omit<Section, 'name'>): Comparison {
+  const verdicts = section.verdict === 'unmeasured' ? [] : [timed.verdict, section.verdict]
+  const sections = [...(timed.sections ?? []), { name: 'cost', ...section } as const]
+  return { ...timed, verdict: worstOf(verdicts) ?? timed.verdict, sections }
 }
 
-function judgeStage(
-  stage: CostStage,
-  margin: number,
-): { section: Section } & Pick<Comparison, 'cost'> {
-  const name = 'cost'
-  if (typeof stage === 'string') return { section: { name, verdict: 'unmeasured', summary: stage } }
-  const { cost, verdict: ofValues, evidence } = concludeCost(stage, { margin, isGate: true })
-  const { verdict, failures, reason } = settle({ verdict: ofValues }, evidence)
+function sectionOf(
+  stage: Exclude<CostStage, string>,
+  { cost, evidence }: CostJudgement,
+  { verdict, failures, reason }: Settled,
+): Omit<Section, 'name'> {
   const resultOf = (summary: string, judged: Section['verdict'] = verdict, metric?: string) => {
     const bisect = [...stage.flags, '--cost', ...(metric ? ['--metric', metric] : [])]
-    const regressions =
-      judged === 'regression' ? { regressions: [{ headline: summary, bisect }] } : {}
-    return { section: { name, verdict: judged, summary, ...regressions } as const, cost }
+    const regressions = [{ headline: summary, bisect }]
+    return { verdict: judged, summary, ...(judged === 'regression' && { regressions }) }
   }
   if (failures?.blamed === 'candidate') return resultOf(failuresText(failures))
   const size = `at ${formatCount(cost.members)} members`

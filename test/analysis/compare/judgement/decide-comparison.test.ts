@@ -232,7 +232,7 @@ test('interrupted counts keep their first answer, without a tick', () => {
 
 test('--all fails the gate for a count that is within the margin of its section', () => {
   const [counted, timed] = [{ ...costing(1.1), flags: [] }, compared({})]
-  const all = withCostSection(timed, counted, 0.05)
+  const all = withCostSection(timed, counted, 0.05).values
   const added = plainRegressions(all, timed, plainCounts(counted, 0.05))
   const { verdict, decision } = withDecision(
     decideComparison(all, [{ required: [usableRun(1)] }, added]),

@@ -8,10 +8,7 @@ import { decideComparison } from '../../../../analysis/compare/judgement/decide-
 import { comparisonCsv } from '../../../../analysis/compare/report/comparison-csv.ts'
 import { storedComparisonDocument } from '../../../../analysis/compare/report/comparison-document.ts'
 import { comparisonJunit } from '../../../../analysis/compare/report/comparison-junit.ts'
-import {
-  costSectionStage,
-  withCostSection,
-} from '../../../../analysis/compare/sections/cost-section.ts'
+import { withCostSection } from '../../../../analysis/compare/sections/cost-section.ts'
 import { judgeCost } from '../../../../analysis/cost/judgement/judge-cost.ts'
 import { costHistoryRuns, usualCostMetrics } from '../../../../analysis/history/cost-history.ts'
 import { parseComparison } from '../../../../analysis/records/comparison.ts'
@@ -142,22 +139,24 @@ test('the failures, flaws and gaps of the section deny --all its tick', () => {
     ],
   ]) {
     const flagged = typeof stage === 'string' ? stage : { ...stage, flags: [] }
-    const { comparison: judged, ruling } = decideComparison(withCostSection(five, flagged, 0.05), [
+    const { values, ...ofCost } = withCostSection(five, flagged, 0.05)
+    const { comparison: judged, ruling } = decideComparison(values, [
       { required: [{ name: 'the others', isPresent: true }] },
-      costSectionStage(flagged, 0.05),
+      ofCost,
     ])
     const { exitCodes, mark } = ruling
     const [{ verdict, summary }] = judged.sections
     assert.deepEqual([verdict, exitCodes.regression, mark], expected, summary)
   }
-  const [{ regressions }] = withCostSection(five, { ...doubled, flags: [] }, 0.05).sections
+  const [{ regressions }] = withCostSection(five, { ...doubled, flags: [] }, 0.05).values.sections
   assert.deepEqual(regressions[0].bisect, ['--cost', '--metric', 'cost.turnover.instructions'])
 })
 
 test("a certain change within the gate's margin is given with its size", () => {
   const dearer = measuredCost({ ...EXACT, factors: { 'idle.instructions': 1.1 } }, EXACT)
   const stage = { ...dearer, flags: [] }
-  const [{ verdict, summary }] = withCostSection({ verdict: 'equivalent' }, stage, 0.05).sections
+  const [{ verdict, summary }] = withCostSection({ verdict: 'equivalent' }, stage, 0.05).values
+    .sections
   assert.deepEqual([verdict, Number.parseFloat(summary.match(/[\d.]+/)[0])], ['equivalent', 10])
 })
 

@@ -1,10 +1,7 @@
 /** The evidence, findings and open questions of a cost measurement, from runs whose values are given. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import {
-  costSectionStage,
-  withCostSection,
-} from '../../../../analysis/compare/sections/cost-section.ts'
+import { withCostSection } from '../../../../analysis/compare/sections/cost-section.ts'
 import { judgeCost } from '../../../../analysis/cost/judgement/judge-cost.ts'
 
 /** Each cell has the candidate's factor, and the standard deviation of the logarithms of three runs of each side. */
@@ -39,7 +36,7 @@ const findingsOf = (...given) =>
 const missingIn = ({ evidence }) =>
   evidence.required.filter(({ isPresent }) => !isPresent).map(({ name }) => name)
 const sectionOf = (cells, more) =>
-  withCostSection({ verdict: 'equivalent' }, measured(cells, more), 0.05).sections[0]
+  withCostSection({ verdict: 'equivalent' }, measured(cells, more), 0.05).values.sections[0]
 
 const CHEAPER = { 'join.instructions': [0.5] }
 const DEARER = { 'join.instructions': [2.2] }
@@ -261,11 +258,11 @@ test('counting has failed only if a run was counted', () => {
   )
   assert.deepEqual(
     [failed, impossible, measured(), 'skipped', undefined].map((stage) =>
-      costSectionStage(stage, 0.05).findings.map(({ code }) => code),
+      withCostSection({}, stage, 0.05).findings.map(({ code }) => code),
     ),
     [['counting-failed'], [], [], [], []],
   )
-  assert.match(costSectionStage(failed, 0.05).findings[0].message, /by CPU time alone/)
+  assert.match(withCostSection({}, failed, 0.05).findings[0].message, /by CPU time alone/)
 })
 
 test('the section says what changed, by how much and where', () => {
@@ -326,7 +323,7 @@ test("a candidate's failures outrank its values, and are bisected without a metr
 
 test('the whole gets the worse verdict, and keeps its own beside an unmeasured section', () => {
   const five = { verdict: 'improvement', sections: [{ name: 'errors' }] }
-  const withSection = (stage) => withCostSection(five, stage, 0.05)
+  const withSection = (stage) => withCostSection(five, stage, 0.05).values
   assert.deepEqual(
     [measured(), measured(DEARER)].map((stage) => withSection(stage).verdict),
     ['improvement', 'regression'],
@@ -340,7 +337,7 @@ test('the whole gets the worse verdict, and keeps its own beside an unmeasured s
 
 test("the section's evidence names what it lacks, and only a usable run if that is missing", () => {
   const evidenceOf = (stage) =>
-    costSectionStage(stage, 0.05).required.map(({ name, isPresent, reason }) => [
+    withCostSection({}, stage, 0.05).required.map(({ name, isPresent, reason }) => [
       name,
       isPresent,
       reason,
