@@ -1,5 +1,9 @@
 /** Builds the two sides of a comparison, and checks that their members can be measured. */
+import { join } from 'node:path'
 import { inParallel } from '../cluster/processes/in-parallel.ts'
+import type { CostSize } from '../cost/cost-cluster.ts'
+import { type OpenedCost, openCost } from '../cost/cost-setup.ts'
+import { storedCost } from '../cost/cost-store.ts'
 import { SIDES } from '../measurements/side-names.ts'
 import { buildPair } from '../measurements/sides/build-pair.ts'
 import { checkContract } from '../measurements/sides/check-contract.ts'
@@ -10,7 +14,11 @@ import type { Pairing } from './blocks/round.ts'
 import { beforeSizing, withFastProbes } from './blocks/sizing.ts'
 import type { Plan } from './plan.ts'
 
-export type BuiltSides = Pick<Pairing, 'builds'> & Pick<Plan, 'settings'>
+export type BuiltSides = Pick<Pairing, 'builds'> &
+  Pick<Plan, 'settings'> & {
+    /** Only with `--cost`. Its cluster is chosen while building, because the settings of the builds depend on it. */
+    readonly costSetup?: OpenedCost
+  }
 
 export function isSelfComparison({ builds }: Sides): boolean {
   return builds.base.revision.checkout === builds.candidate.revision.checkout
@@ -23,14 +31,14 @@ export async function checkContracts(sides: Sides, signal: AbortSignal): Promise
   )
 }
 
-/** Faster probes have shorter RTTs, so fast probes are used only if both sides support them. */
-export async function buildSides(
-  plan: Plan,
-  prefersFastProbes = plan.sizing !== undefined,
-): Promise<BuiltSides> {
-  const { repositoryFolder, revisions, signal, observer, runOptions } = plan
+export async function buildSides(plan: Plan): Promise<BuiltSides> {
+  const { question, repositoryFolder, revisions, settings, signal, observer, runOptions } = plan
+  if (question.kind === 'cost') {
+    const costSetup = await openCounts(plan, '.', question.size)
+    return { builds: costSetup.builds, settings, costSetup }
+  }
   const { project, hosts, peers } = runOptions
-  const needs = { ...(await clusterNeeds(runOptions)), prefersHosts: plan.question.kind === 'all' }
+  const needs = { ...(await clusterNeeds(runOptions)), prefersHosts: question.kind === 'all' }
   const building = {
     signal,
     observer,
@@ -40,12 +48,24 @@ export async function buildSides(
     startsAlone: !hosts && !peers,
     skipsIdentical: !plan.measuresIdentical,
   }
-  const settings = prefersFastProbes ? withFastProbes(runOptions, plan.settings) : plan.settings
   await requireNetworkOfRuns(Object.values(revisions), runOptions, plan)
-  const builds = await buildPair(repositoryFolder, revisions, building, settings)
-  const commonOptions = beforeSizing(runOptions, [], settings)
-  const [one, other] = SIDES.map(
-    (side) => (builds[side].settings ?? commonOptions).protocol.probeIntervalMs,
-  )
-  return prefersFastProbes && one !== other ? buildSides(plan, false) : { builds, settings }
+  if (plan.sizing !== undefined) {
+    const fast = withFastProbes(runOptions, settings)
+    const builds = await buildPair(repositoryFolder, revisions, building, fast)
+    const commonOptions = beforeSizing(runOptions, [], fast)
+    const [one, other] = SIDES.map(
+      (side) => (builds[side].settings ?? commonOptions).protocol.probeIntervalMs,
+    )
+    // Faster probes have shorter RTTs, so they are used only if both sides support them.
+    if (one === other) return { builds, settings: fast }
+  }
+  return { builds: await buildPair(repositoryFolder, revisions, building, settings), settings }
+}
+
+/** Builds the sides for the counted runs in this subfolder of the comparison. */
+export async function openCounts(plan: Plan, subfolder: string, size: CostSize) {
+  const { project, network, tracesDir } = plan.runOptions
+  const stored = await storedCost(join(plan.folder, subfolder))
+  const subjects = { ...plan, size, project, network, seed: stored?.seed ?? plan.seed }
+  return await openCost(plan.revisions, subjects, join(tracesDir, plan.id, subfolder), stored)
 }

@@ -24,7 +24,7 @@ export async function capturedChanges(
   candidate: readonly StoredRun[],
   folders: ReportFolders,
 ): Promise<Changes> {
-  const { captures } = await listCaptures(folders.resultsDir)
+  const captures = base.length > 0 ? (await listCaptures(folders.resultsDir)).captures : []
   const [before, after] = [capturesOf(captures, base), capturesOf(captures, candidate)]
   if (before.length === 0 || after.length === 0) return { syscalls: undefined, captures: [] }
   const links = [...linksOf('base', before, folders), ...linksOf('candidate', after, folders)]

@@ -1,8 +1,7 @@
 /**
- * A comparison of two sides, from its request to its report:
+ * A comparison of two sides, from its request to its report. Stored results join at the rows.
  *
- *     stored result -------------------------------------+
- *     plan --> build --> same program? --> measureStages +--> judgeSides --> writeComparison
+ *     request --> plan --> build --> stages --> rows --> answer --> report
  */
 import { randomInt } from 'node:crypto'
 import type { ComparisonReportInput } from '../../analysis/compare/report/comparison-report-input.ts'
@@ -12,23 +11,21 @@ import { interrupted, UserError } from '../machine/errors.ts'
 import { areIdentical } from '../measurements/sides/identical-builds.ts'
 import type { Destinations, WrittenReport } from '../pages/write-report.ts'
 import { comparisonFolder } from '../store/comparison-folder.ts'
-import { readBlocks, storedPlan } from './blocks/block-set.ts'
+import { hadConflict, type MeasuredBlocks, readBlocks, storedPlan } from './blocks/block-set.ts'
 import { buildSides } from './build-sides.ts'
-import { type BuiltForCost, buildForCost, countForVerdict } from './cost-question.ts'
-import { identicalReportInput } from './identical.ts'
+import { identicalRows } from './identical.ts'
 import { type JudgeOptions, judgeSides } from './judge-sides.ts'
-import { measureStages } from './measure-stages.ts'
 import { newPlan } from './new-plan.ts'
 import { keepNoiseFloor } from './noise-floor.ts'
 import { criteriaFrom, type Plan, type Request } from './plan.ts'
-import { costReportInput, writeCost } from './report-cost.ts'
 import { resumedPlan } from './resume.ts'
-import { type LocatedSides, locatedSides } from './staged-sides.ts'
+import { type ComparedSides, sidesWithoutRuns } from './sides.ts'
+import type { StagedSides } from './stage.ts'
+import { answerFor, readSides, STAGES } from './stages.ts'
 import { findStored } from './stored-answer.ts'
-import { writeComparison } from './write-comparison.ts'
+import { type WrittenComparison, writeComparison, writeOrRescue } from './write-comparison.ts'
 
-export type ComparisonResult = WrittenReport & {
-  readonly reportInput: ComparisonReportInput
+export type ComparisonResult = WrittenComparison & {
   /** There are fewer blocks than planned, or the untimed trials were cut short. */
   readonly isInterrupted: boolean
 }
@@ -43,66 +40,67 @@ export async function compare(
   if (stored) return await report(stored, request, await rereading(stored, request), destinations)
 
   const plan = resumedFolder ? await resumedPlan(request, resumedFolder) : await newPlan(request)
-  const { question, folder, signal } = plan
-  const built =
-    question.kind === 'cost' ? await buildForCost(plan, question) : await buildSides(plan)
+  return await report(await measure(plan, request), request, plan, destinations)
+}
+
+/** Builds the sides, and measures the stages of the question. Two builds of one program need none. */
+async function measure(plan: Plan, request: Request): Promise<StagedSides> {
+  const { question, runOptions, criteria, seed, signal } = plan
+  const built = await buildSides(plan)
   if (signal.aborted) throw interrupted('interrupted before anything was measured')
-  if (!plan.measuresIdentical && (await areIdentical(built.builds))) {
-    const reportInput = await identicalReportInput({ ...plan, seed: request.seed ?? 0 }, built)
-    const written = await writeComparison(reportInput, undefined, folder, destinations)
-    return { ...written, reportInput, isInterrupted: false }
+  let sides: StagedSides = sidesWithoutRuns(plan.revisions)
+  if (!plan.measuresIdentical && (await areIdentical(built.builds)))
+    return { ...sides, rows: await identicalRows({ ...plan, seed: request.seed ?? 0 }, built) }
+
+  using resources = new DisposableStack()
+  for (const stage of STAGES[question.kind]) {
+    const { steady, plan: blocks } = sides
+    const ofStage = {
+      ...plan,
+      built,
+      resources,
+      deadline: steady?.deadline,
+      isSerial: plan.isSerial || hadConflict(steady ?? {}),
+      answerFor: (timed: MeasuredBlocks) => answerFor(timed, { ...runOptions, ...criteria, seed }),
+    }
+    const measured = await stage.measure(ofStage, sides)
+    sides = { ...sides, ...(measured ?? (blocks && (await stage.read?.(blocks, sides)))) }
   }
-  if ('setup' in built) return await compareCost(plan, built, destinations)
-  return await report(await measureStages(plan, built), request, plan, destinations)
+  return sides
 }
 
 type Reporting = Pick<Plan, 'folder' | 'seed' | 'criteria'> & Partial<Pick<Plan, 'noiseKey'>>
 
 /** Stored sides get a folder of their own for the report. They have no `noiseKey`, because they may have had other flags. */
-async function rereading({ sides, blocks }: LocatedSides, request: Request): Promise<Reporting> {
+async function rereading(sides: ComparedSides, request: Request): Promise<Reporting> {
   const labels = [sides.base.side.label, sides.candidate.side.label]
   const args = [request.base ?? [], request.candidate ?? []].flat()
   return {
     folder: await comparisonFolder(request.runOptions.resultsDir, labels, args),
-    seed: request.seed ?? blocks?.seed ?? randomInt(2 ** 32),
+    seed: request.seed ?? sides.plan?.seed ?? randomInt(2 ** 32),
     criteria: criteriaFrom(request.criteria),
   }
 }
 
 async function report(
-  { sides, blocks, explanation, picture }: LocatedSides,
-  { runOptions, signal }: Request,
+  sides: StagedSides,
+  { runOptions: { resultsDir, tracesDir }, signal }: Request,
   { folder, seed, criteria, noiseKey }: Reporting,
   destinations: Destinations,
 ): Promise<ComparisonResult> {
-  const { resultsDir, tracesDir } = runOptions
-  const options = { ...criteria, seed, resultsDir, tracesDir, explanation }
-  const judged = await judgeSides(sides, folder, options)
+  const judged = await judgeSides(sides, folder, { ...criteria, seed, resultsDir, tracesDir })
   const { comparison } = judged
-  const reportInput = { ...judged, profiles: picture ?? judged.profiles }
+  const { plan: blocks, costFile } = sides
   const isInterrupted = blocks?.outcome === 'interrupted' || signal.aborted
   const noise =
     sides.isSelf && !isInterrupted && !comparison.failures?.blamed
       ? await keepNoiseFloor(resultsDir, comparison, sides.base.side, new Date(), noiseKey)
       : undefined
-  const written = await writeComparison(reportInput, noise, folder, destinations)
-  if (!isInterrupted) refuseUnstartable(comparison, folder)
-  return { ...written, reportInput, isInterrupted }
-}
-
-async function compareCost(
-  plan: Plan,
-  { setup, bisectFlags }: BuiltForCost,
-  destinations: Destinations,
-): Promise<ComparisonResult> {
-  const { id, folder, criteria, signal } = plan
-  const { file, picture } = await countForVerdict(plan, setup)
-  const reporting = { margin: criteria.margin, bisectFlags }
-  const reportInput = costReportInput(file.measurement, picture, setup, reporting, id)
-  const written = await writeCost(file, reportInput, folder, destinations)
-  if (!signal.aborted && !file.measurement.isUnfinished)
-    refuseUnstartable(reportInput.comparison, folder)
-  return { ...written, isInterrupted: signal.aborted }
+  const written = costFile
+    ? await writeOrRescue(judged, costFile, folder, destinations)
+    : await writeComparison(judged, noise, folder, destinations)
+  if (!isInterrupted && !costFile?.measurement.isUnfinished) refuseUnstartable(comparison, folder)
+  return { ...written, isInterrupted }
 }
 
 /** If neither side ever formed a cluster, the command or the adapter is probably wrong, and the advice says how. */
@@ -123,8 +121,8 @@ export async function reportBlocks(
   folders: Folders,
   html: string | undefined,
 ): Promise<WrittenReport & { readonly summary: Comparison }> {
-  const reportInput = await judgeBlocks(folder, folders)
-  const written = await writeComparison(reportInput, undefined, folder, { html })
+  const judged = await judgeBlocks(folder, folders)
+  const { reportInput, ...written } = await writeComparison(judged, undefined, folder, { html })
   return { ...written, summary: reportInput.comparison }
 }
 
@@ -139,7 +137,10 @@ export async function judgeBlocks(
       suggestion: `Continue it: swimbench compare --resume ${set.id}`,
     })
   }
-  const { sides, explanation } = await locatedSides(await readBlocks({ folder, set }))
-  const judgeOptions = { ...folders, ...criteriaFrom(set.criteria), seed: set.seed, explanation }
-  return await judgeSides(sides, folder, judgeOptions)
+  const sides = await readSides(await readBlocks({ folder, set }))
+  return await judgeSides(sides, folder, {
+    ...folders,
+    ...criteriaFrom(set.criteria),
+    seed: set.seed,
+  })
 }

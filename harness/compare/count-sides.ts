@@ -1,4 +1,4 @@
-/** The counted stage of every comparison: counts both sides, announces the answer, and explains a change. */
+/** Counts both sides for any stage of `cost-stage.ts`, announces the answer, and explains a change. */
 
 import { countedStage } from '../../analysis/compare/judgement/counted-stage.ts'
 import { countsText } from '../../analysis/compare/report/counted-statement.ts'
@@ -10,32 +10,33 @@ import { shellWord } from '../../analysis/formatting/shell-word.ts'
 import type { CostMeasurement } from '../../analysis/records/cost.ts'
 import type { ProfileDiff } from '../../analysis/stacks/diff-profiles.ts'
 import type { CostPlan } from '../cost/cost-rounds.ts'
-import type { CostFile } from '../cost/cost-store.ts'
-import type { CostSetup } from '../cost/cost-trials.ts'
+import type { OpenedCost } from '../cost/cost-setup.ts'
+import { CostFile } from '../cost/cost-store.ts'
 import { countedChange, explainCost } from '../cost/explain-cost.ts'
 import { measureCost } from '../cost/measure-cost.ts'
 import { maskCommand } from '../machine/credentials.ts'
-import type { BlockRunOptions } from '../measurements/block-run-options.ts'
-import { type Deadline, withinDeadline } from '../measurements/experiment/deadline.ts'
+import { Deadline, withinDeadline } from '../measurements/experiment/deadline.ts'
 import { levelCaches } from './blocks/level-caches.ts'
-import { projectFlags } from './stages.ts'
+import type { Plan } from './plan.ts'
+import { projectFlags } from './workload-stage.ts'
 
-type Counting = CostPlan & {
-  /** The measurement, for `--resume`. */
-  readonly id: string
-  readonly deadline: Deadline | undefined
-  readonly project: BlockRunOptions['project']
-  /** `brief` names the functions of a regression, and `full` also measures it in a smaller cluster. */
-  readonly explanation: 'none' | 'brief' | 'full'
+export type Counting = CostPlan & {
+  readonly limitMs?: number | undefined
+  /** Only the functions of a regression are named. Otherwise it is also measured in a smaller cluster. */
+  readonly isBrief: boolean
 }
 
-/** Leaves the runs in `file`, and returns the flame graph of a change. */
+/** Continues the runs that `folder` has. `picture` is the flame graph of a change. */
 export async function countSides(
-  setup: CostSetup,
-  counting: Counting,
-  file: CostFile,
-): Promise<ProfileDiff | undefined> {
-  const { criteria, deadline, explanation, id } = counting
+  plan: Plan,
+  setup: OpenedCost,
+  folder: string,
+  { limitMs, isBrief, ...rounds }: Counting,
+): Promise<{ readonly file: CostFile; readonly picture: ProfileDiff | undefined }> {
+  const { id, explains } = plan
+  const { criteria } = rounds
+  const deadline = limitMs === undefined ? undefined : new Deadline(limitMs)
+  const file = await CostFile.open(folder, setup)
   let announced: string | undefined
   const announce = (measurement: CostMeasurement): void => {
     // The section of a gate has wider margins, and its table follows at once.
@@ -46,18 +47,17 @@ export async function countSides(
   }
   await levelCaches(setup.builds.base, setup.builds.candidate)
   const profiled = await withinDeadline({ ...setup, deadline }, async (limited) => {
-    await measureCost(limited, { ...counting, soaksEarly: true, onCounted: announce }, file)
-    if (explanation === 'none') return undefined
-    return await explainCost(limited, criteria, file, { isBrief: explanation === 'brief' })
+    await measureCost(limited, { ...rounds, deadline, soaksEarly: true, onCounted: announce }, file)
+    return explains ? await explainCost(limited, criteria, file, { isBrief }) : undefined
   })
   if (file.measurement.changed?.some(isUnreached))
-    await file.save({ timingCommand: timingCommand(setup, counting) })
+    await file.save({ timingCommand: timingCommand(plan) })
   const judgement = judgeCost(file.measurement, criteria)
   const saving = judgement.verdict === 'improvement' && leadingCell(judgement.cost, 'improvement')
   // A leak was measured in a small cluster already.
   const isUnconfirmed =
     saving && !isLeakMeasure(saving.measure) && file.measurement.growth === undefined
-  if (explanation !== 'none' && isUnconfirmed && deadline?.hasPassed) {
+  if (explains && isUnconfirmed && deadline?.hasPassed) {
     const message = 'the time was up before a smaller cluster had confirmed the improvement'
     const advice = `Continue with swimbench compare --resume ${id}.`
     await file.save({
@@ -65,14 +65,14 @@ export async function countSides(
     })
   }
   if (announced === undefined || judgement.verdict === 'regression') announce(file.measurement)
-  return profiled ?? countedChange(judgement, file)
+  return { file, picture: profiled ?? countedChange(judgement, file) }
 }
 
 /** A working tree with changes is the default candidate. */
-function timingCommand({ builds }: CostSetup, { project }: Counting): string {
-  const commits = [builds.base, builds.candidate].flatMap(({ revision: { commit } }) =>
+function timingCommand({ revisions: { base, candidate }, runOptions }: Plan): string {
+  const commits = [base, candidate].flatMap(({ commit }) =>
     commit === null || commit.dirty ? [] : commit.sha.slice(0, 8),
   )
-  const flags = projectFlags(project).map(maskCommand).map(shellWord)
+  const flags = projectFlags(runOptions.project).map(maskCommand).map(shellWord)
   return ['swimbench compare', ...commits, ...flags].join(' ')
 }

@@ -6,31 +6,36 @@ import { join } from 'node:path'
 import { STAGES, type StageName } from '../../analysis/compare/sections/checks.ts'
 import { judgeMetrics, type LongRuns } from '../../analysis/compare/sections/judge-metrics.ts'
 import type { MeasuredStage, Stages } from '../../analysis/compare/sections/judge-sections.ts'
+import { withinDeadline } from '../measurements/experiment/deadline.ts'
 import { runPlan } from '../measurements/experiment/engine.ts'
 import { clusterExecutor } from '../measurements/experiment/executors.ts'
 import { storedAttempts } from '../measurements/experiment/storage.ts'
 import type { Trial } from '../measurements/experiment/trial.ts'
 import { crashSameMember } from '../run/scenarios/crash.ts'
 import { registerScenario } from '../run/scenarios/find-scenario.ts'
-import type { MeasuredBlocks } from './blocks/block-set.ts'
-import { blockTrials, type Sides } from './blocks/block-trials.ts'
+import { blockTrials } from './blocks/block-trials.ts'
 import type { Plan } from './plan.ts'
-import { readStages } from './stages.ts'
+import type { Stage, StagedSides } from './stage.ts'
 
 const FOLDER = 'leaks'
 /** Growth that ends in the first minute or so counts as none. */
 const DURATION_MS = 90_000
 
-export async function followLeaks(
-  steady: MeasuredBlocks,
-  sides: Partial<Record<StageName, Sides>>,
-  plan: Plan,
-): Promise<void> {
-  const stages = await readStages(steady)
+export const followLeaks: Stage = {
+  async measure(plan, sides) {
+    await withinDeadline(plan, (limited) => measureLongRuns(limited, sides))
+    return undefined
+  },
+  read: async ({ folder }, { workloads = {} }) => ({
+    workloads: await withLongRuns(workloads, folder),
+  }),
+}
+
+async function measureLongRuns(plan: Plan, { workloads, pairings }: StagedSides): Promise<void> {
   // If every member restarted now and then, a cache would never be full.
   using crashes = registerScenario(crashSameMember, 'crash')
   const trials = STAGES.flatMap((stage): Trial[] => {
-    const [runs, ofStage] = [stages[stage], sides[stage]]
+    const [runs, ofStage] = [workloads?.[stage], pairings?.[stage]]
     if (typeof runs !== 'object' || ofStage === undefined) return []
     const checked = judgeMetrics(stage, runs, plan.criteria.margin)
     if (!checked.some(({ leak, result }) => leak && result.verdict === 'regression')) return []
@@ -42,7 +47,7 @@ export async function followLeaks(
       isDuet: undefined,
       backgroundTraffic: undefined,
     }
-    return blockTrials({ ...ofStage, runOptions }, 1, steady.seed)
+    return blockTrials({ ...ofStage, runOptions }, 1, plan.seed)
       .flat()
       .map(({ arm, options }) => ({
         name: `${stage}-${arm}`,
@@ -56,8 +61,8 @@ export async function followLeaks(
   await runPlan(
     {
       groups: trials.map((trial) => [trial]),
-      resultsDir: join(steady.folder, FOLDER),
-      tracesDir: join(plan.runOptions.tracesDir, steady.id, FOLDER),
+      resultsDir: join(plan.folder, FOLDER),
+      tracesDir: join(plan.runOptions.tracesDir, plan.id, FOLDER),
       reuses: true,
       // A member that leaks may well die in a long run. The stage's own verdict then stands.
       problemOf: () => undefined,
@@ -68,8 +73,8 @@ export async function followLeaks(
 }
 
 /** Adds the stored long runs to their stages. */
-export async function withLongRuns(stages: Stages, steady: MeasuredBlocks): Promise<Stages> {
-  const attemptsOf = await storedAttempts(join(steady.folder, FOLDER))
+async function withLongRuns(stages: Stages, folder: string): Promise<Stages> {
+  const attemptsOf = await storedAttempts(join(folder, FOLDER))
   const recordOf = async (name: string) => (await attemptsOf(name)).at(-1)
   const all: Partial<Record<StageName, (MeasuredStage & LongRuns) | string>> = { ...stages }
   for (const stage of STAGES) {

@@ -1,9 +1,6 @@
 /** The result for two commits that build the same program. Nothing is measured, so its metrics have no values. */
 
-import { ruleOnStored } from '../../analysis/compare/judgement/former-comparison.ts'
 import { spreadOf } from '../../analysis/compare/metrics/compare-metric.ts'
-import type { ComparisonReportInput } from '../../analysis/compare/report/comparison-report-input.ts'
-import { withDecision } from '../../analysis/compare/report/comparison-verdict.ts'
 import { METRICS, usualMetrics } from '../../analysis/metrics/catalogue.ts'
 import { findingsOfIgnored } from '../../analysis/metrics/commit-settings.ts'
 import {
@@ -18,25 +15,20 @@ import { amongOf } from '../cost/cost-cluster.ts'
 import { changedPaths } from '../measurements/sides/identical-builds.ts'
 import { findScenario } from '../run/scenarios/find-scenario.ts'
 import type { BuiltSides } from './build-sides.ts'
-import type { BuiltForCost } from './cost-question.ts'
 import type { Plan } from './plan.ts'
-import { reportWithoutRuns } from './write-comparison.ts'
+import type { Rows } from './sides.ts'
 
 const SAME_PROGRAM = 'both commits build the same program'
 
 /** The result has the fields that a measurement of the same question would have. */
-export async function identicalReportInput(
-  plan: Plan,
-  built: BuiltSides | BuiltForCost,
-): Promise<ComparisonReportInput> {
+export async function identicalRows(plan: Plan, { builds, costSetup }: BuiltSides): Promise<Rows> {
   const { seed, criteria, runOptions, question } = plan
-  const { builds } = built
   const { margin } = criteria
   const { crashMs } = await findScenario(runOptions.scenario)
   const usual = usualMetrics(crashMs !== undefined, !!runOptions.updates)
   const primary = question.kind === 'cost' ? [] : (criteria.primary ?? usual)
   const hasSections = question.kind === 'all'
-  const cluster = 'setup' in built && { members: built.setup.members, among: amongOf(built.setup) }
+  const cluster = costSetup && { members: costSetup.members, among: amongOf(costSetup) }
   const sections = [...SECTION_NAMES, 'cost' as const].map((name) => ({
     name,
     verdict: 'equivalent' as const,
@@ -49,8 +41,7 @@ export async function identicalReportInput(
     primary.length > 0 &&
     !primary.some((id) => id.startsWith('updates.')) &&
     Object.values(builds).every(({ program }) => program.updates !== undefined)
-  const disregarded = changedPaths(builds)
-  const comparison: Comparison = {
+  const values: Comparison = {
     schemaVersion: 1,
     base: describeRevision(builds.base.revision),
     candidate: describeRevision(builds.candidate.revision),
@@ -61,17 +52,16 @@ export async function identicalReportInput(
     ...(isIdle && !hasSections && { isIdle }),
     ...(!hasSections && { unjudged: [] }),
     ...(cluster && { cost: { ...cluster, phases: [], functions: [] } }),
-    disregarded,
+    disregarded: changedPaths(builds),
     metrics: [
       ...primaryMetrics.map((one) => unmeasured(one, 'primary', margin)),
       ...otherMetrics.map((one) => unmeasured(one, 'exploratory', margin)),
     ],
     changes: [],
     invalidRuns: { cpuShortage: 0, notConverged: 0 },
-    evidence: [evidenceFor('the same program on both sides', true)],
     warnings: findingsOfIgnored(Object.values(builds).flatMap(({ ignored = [] }) => ignored)),
   }
-  return reportWithoutRuns(withDecision({ comparison, ruling: ruleOnStored(comparison) }), builds)
+  return { values, stages: [{ required: [evidenceFor('the same program on both sides', true)] }] }
 }
 
 /** Programs that read the JSON find the metric where it would be after a measurement. */

@@ -8,7 +8,11 @@ import { rttCauseOf, rttChangeS } from '../../analysis/compare/changes/rtt-cause
 import { callTimeChanges } from '../../analysis/compare/changes/syscall-changes.ts'
 import { trialChanges } from '../../analysis/compare/changes/trial-changes.ts'
 import { evidenceOfRuns } from '../../analysis/compare/judgement/comparison.ts'
-import { type CountedStage, countedStage } from '../../analysis/compare/judgement/counted-stage.ts'
+import {
+  type CountedStage,
+  countedStage,
+  uncountedFindings,
+} from '../../analysis/compare/judgement/counted-stage.ts'
 import {
   type Decided,
   decideComparison,
@@ -36,7 +40,11 @@ import { segmentChanges } from '../../analysis/compare/report/segment-changes.ts
 import { METRIC_CHECKS } from '../../analysis/compare/sections/checks.ts'
 import { withCostSection } from '../../analysis/compare/sections/cost-section.ts'
 import { countersUnderLoad } from '../../analysis/compare/sections/judge-metrics.ts'
-import { evidenceOf, withSections } from '../../analysis/compare/sections/judge-sections.ts'
+import {
+  evidenceOf,
+  type Stages,
+  withSections,
+} from '../../analysis/compare/sections/judge-sections.ts'
 import {
   plainCounts,
   plainRegressions,
@@ -54,7 +62,6 @@ import {
 } from '../../analysis/judgement/findings/assess-sides.ts'
 import { invalidRunWarnings } from '../../analysis/judgement/findings/invalid-runs.ts'
 import type { CompareOptions, Comparison } from '../../analysis/records/comparison.ts'
-import type { Explanation } from '../../analysis/records/explanation.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { readText } from '../machine/files/read.ts'
 import { refuse } from '../machine/option.ts'
@@ -74,6 +81,7 @@ import {
   type ComparedSides,
   earlyAckMark,
   idleMark,
+  type Rows,
   steadyMark,
   unjudgedIn,
   withAssumptions,
@@ -83,7 +91,6 @@ export type JudgeOptions = Criteria & {
   readonly seed: number
   readonly resultsDir: string
   readonly tracesDir: string
-  readonly explanation?: Explanation | undefined
 }
 
 /** Warnings whose advice misleads when the cause is a lack of valid runs. */
@@ -94,19 +101,26 @@ const SYMPTOM_WARNING_CODES = [
   'unpaired-runs',
 ]
 
-/** Turns the runs into judged measurements, and has them decided. `counts` is the result of the counted stage. */
+/** Has the rows of all stages decided. `counts` is the result of the counted stage. */
 export async function judgeComparison(
   sides: ComparedSides,
   judgeOptions: JudgeOptions,
 ): Promise<Decided & { readonly counts: CountedStage | undefined }> {
-  const { base, candidate, all, invalidRuns, shortfall } = sides
-  const { explanation } = judgeOptions
+  const { values, stages, counts }: TimedRows = sides.rows ?? (await timedRows(sides, judgeOptions))
+  return { ...decideComparison(values, stages), counts }
+}
+
+type TimedRows = Rows & { readonly counts?: CountedStage | undefined }
+
+/** Judges the timed runs, and the counts and traces beside them. */
+async function timedRows(sides: ComparedSides, judgeOptions: JudgeOptions): Promise<TimedRows> {
+  const { base, candidate, workloads, counted, explanation, invalidRuns, shortfall } = sides
   const options = await compareOptionsFor(sides, judgeOptions)
   const records = { base: recordsOf(base), candidate: recordsOf(candidate) }
   const runs = [...records.base, ...records.candidate]
-  const { values, evidence, counts, otherStages } = all
-    ? judgeAll(sides, all, options, explanation)
-    : judgePlain(sides, options, explanation)
+  const { values, evidence, counts, otherStages } = workloads
+    ? judgeAll(sides, workloads, options)
+    : judgePlain(sides, options)
   const obstacle = rttPreventedBy(records, options.primary)
   const timed: StageResult = {
     required: [
@@ -118,6 +132,7 @@ export async function judgeComparison(
     ],
     findings: [
       ...(sides.findings ?? []),
+      ...(workloads ? [] : uncountedFindings(counted)),
       ...withReplyFindings(withOneRttFinding(evidence.findings ?? [], records), records),
       ...noiseFindings(values),
     ],
@@ -138,13 +153,13 @@ export async function judgeComparison(
   const measured: Comparison = {
     schemaVersion: 1,
     ...values,
-    changes: [...(values.changes ?? []), ...ofCalls, ...listedChanges(sides, options, explanation)],
+    changes: [...(values.changes ?? []), ...ofCalls, ...listedChanges(sides, options)],
     ...(extraRows.length > 0 && { extraRows }),
     ...(tail && { tail }),
     ...(obstacle && { rttPreventedBy: obstacle }),
     ...(rttCause && { rttCause }),
     ...(explanation && !explanation.isMemoryOnly && { isTraced: true }),
-    ...(sides.commits && { commits: sides.commits }),
+    ...((values.cost || workloads) && sides.commits && { commits: sides.commits }),
     ...(sides.isSelf && { isSelf: true }),
     ...(sides.isStored && { isStored: true }),
     ...earlyAckMark(runs, options.primary),
@@ -160,7 +175,7 @@ export async function judgeComparison(
       ...(explanation?.warnings ?? []),
     ],
   }
-  return { ...decideComparison(withAssumptions(measured, runs), stages), counts }
+  return { values: withAssumptions(measured, runs), stages, counts }
 }
 
 type Judged = {
@@ -171,8 +186,9 @@ type Judged = {
   readonly otherStages: readonly StageResult[]
 }
 
-function judgePlain(sides: ComparedSides, options: CompareOptions, trials?: Explanation): Judged {
-  const { base, candidate, counted, failures } = sides
+function judgePlain(sides: ComparedSides, options: CompareOptions): Judged {
+  const { base, candidate, explanation: trials, failures } = sides
+  const counted = typeof sides.counted === 'object' ? sides.counted : undefined
   const records = { base: recordsOf(base), candidate: recordsOf(candidate) }
   const counts = counted && countedStage(counted, options.margin)
   const levelledOff = refutedGrowth(counts?.cost, trials)
@@ -193,12 +209,8 @@ function judgePlain(sides: ComparedSides, options: CompareOptions, trials?: Expl
   return { values, evidence: { failures, findings }, counts, otherStages: counts ? [counts] : [] }
 }
 
-function judgeAll(
-  { base, candidate, plan }: ComparedSides,
-  { stages, cost }: NonNullable<ComparedSides['all']>,
-  options: CompareOptions,
-  trials?: Explanation,
-): Judged {
+function judgeAll(sides: ComparedSides, stages: Stages, options: CompareOptions): Judged {
+  const { base, candidate, plan, counted: cost, explanation: trials } = sides
   const { margin } = options
   const judgedElsewhere = METRIC_CHECKS.map(({ metric }) => metric)
   const steady = compareSides(base.side, candidate.side, options, { judgedElsewhere })
@@ -212,10 +224,10 @@ function judgeAll(
   return { values, evidence: evidenceOf(stages), counts, otherStages }
 }
 
-function listedChanges(sides: ComparedSides, options: CompareOptions, trials?: Explanation) {
-  const loaded = sides.all?.stages.updates
+function listedChanges(sides: ComparedSides, options: CompareOptions) {
+  const loaded = sides.workloads?.updates
   return [
-    ...(trials ? trialChanges(trials) : []),
+    ...(sides.explanation ? trialChanges(sides.explanation) : []),
     ...counterChanges(sides.base.side, sides.candidate.side, options),
     ...(typeof loaded === 'object' ? countersUnderLoad(loaded, options.margin) : []),
   ]
@@ -233,8 +245,7 @@ export async function judgeSides(
   folder: string,
   judgeOptions: JudgeOptions,
 ): Promise<ComparisonReportInput> {
-  const { base, candidate } = sides
-  const { explanation } = judgeOptions
+  const { base, candidate, explanation } = sides
   const comparison = withDecision(await judgeComparison(sides, judgeOptions))
   const histograms = { base: await histogramsOf(base), candidate: await histogramsOf(candidate) }
   const rtts =
@@ -245,11 +256,11 @@ export async function judgeSides(
     comparison,
     sides: { base: base.side, candidate: candidate.side },
     about: { base: aboutOf(base), candidate: aboutOf(candidate) },
-    facts: [...sides.facts, ...factsOf(comparison.options)],
+    facts: sides.rows ? sides.facts : [...sides.facts, ...factsOf(comparison.options)],
     rtts,
     shift: rtts && shiftFunction(rtts.base, rtts.candidate, { seed: judgeOptions.seed }),
     segments: segmentChanges(recordsOf(base), recordsOf(candidate)),
-    profiles: explanation && profileDiffOf(explanation),
+    profiles: sides.picture ?? (explanation && profileDiffOf(explanation)),
     ...changes,
   }
 }

@@ -1,6 +1,7 @@
 /** The two sides that a comparison judges, from interleaved blocks, recorded runs or plain samples. */
 
 import { join } from 'node:path'
+import type { StageResult } from '../../analysis/compare/judgement/decide-comparison.ts'
 import { runValues } from '../../analysis/compare/judgement/run-values.ts'
 import { spreadOf } from '../../analysis/compare/metrics/compare-metric.ts'
 import { BLOCKS_MIN } from '../../analysis/compare/metrics/judge.ts'
@@ -42,10 +43,12 @@ import type {
 } from '../../analysis/records/comparison.ts'
 import type { InvalidRuns } from '../../analysis/records/cpu-delay.ts'
 import { CODE_FILE } from '../../analysis/records/executed.ts'
+import type { Explanation } from '../../analysis/records/explanation.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { Quantity } from '../../analysis/records/quantity.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
-import { describeRevision } from '../building/checkout/revision.ts'
+import type { ProfileDiff } from '../../analysis/stacks/diff-profiles.ts'
+import { describeRevision, type Revision } from '../building/checkout/revision.ts'
 import { UserError } from '../machine/errors.ts'
 import { refuse } from '../machine/option.ts'
 import { SERIAL_ADVICE } from '../measurements/experiment/untimed.ts'
@@ -84,25 +87,56 @@ export type ComparedSides = {
   readonly primary?: readonly string[]
   /** Those among them that need not be shown equivalent. */
   readonly incidental?: readonly string[]
-  /** Only with `--all`. */
-  readonly all?: {
-    readonly stages: Stages
-    /** Undefined in a comparison of an earlier release. */
-    readonly cost: CostStage | undefined
-  }
-  /** The runs that a plain comparison counted first. */
-  readonly counted?: Exclude<CostStage, string>
-  /** With `all` or `counted`: the arguments of `bisect`, if both sides are commits. */
+  /** The timed runs of `--all`. */
+  readonly workloads?: Stages
+  /** The runs that were counted beside the timed ones, or why there are none. */
+  readonly counted?: CostStage | undefined
+  /** The flame graph of a change that was counted just now. */
+  readonly picture?: ProfileDiff | undefined
+  /** What the tracing found. */
+  readonly explanation?: Explanation | undefined
+  /** The result of a question that times nothing: `--cost`, or two builds of one program. */
+  readonly rows?: Rows
+  /** The arguments of `bisect`, if both sides are commits. */
   readonly commits?: readonly string[] | undefined
   readonly plannedBlocks?: number
-  readonly plan?: Pick<
-    MeasuredBlocks,
-    'id' | 'sequential' | 'options' | 'criteria' | 'stopped' | 'lastRun'
-  >
+  readonly plan?: MeasuredBlocks
   /** Both sides are the same build, as in an A/A test. */
   readonly isSelf: boolean
   /** This command has measured nothing. */
   readonly isStored?: true
+}
+
+/** The judged measurements, and what each stage has found beside them. `decideComparison` takes both. */
+export type Rows = { readonly values: Comparison; readonly stages: readonly StageResult[] }
+
+/** Two revisions before their first stage. */
+export function sidesWithoutRuns(revisions: Readonly<Record<SideName, Revision>>): ComparedSides {
+  const emptySide = (revision: Revision): ComparedSide => ({
+    side: { label: describeRevision(revision), runs: [] },
+    about: revision.subject,
+    stored: [],
+  })
+  return {
+    base: emptySide(revisions.base),
+    candidate: emptySide(revisions.candidate),
+    design: 'interleaved',
+    facts: [],
+    warnings: [],
+    commits: bisectableCommits(revisions),
+    isSelf: false,
+  }
+}
+
+type Committed = { readonly commit: { readonly sha: string; readonly dirty: boolean } | null }
+
+export function bisectableCommits(
+  sides: Readonly<Record<SideName, Committed>>,
+): string[] | undefined {
+  const commits = SIDES.map((side) => sides[side].commit).flatMap((commit) =>
+    commit && !commit.dirty ? commit.sha.slice(0, 8) : [],
+  )
+  return commits.length === SIDES.length ? commits : undefined
 }
 
 /** Both sides must have runs, or both samples. */

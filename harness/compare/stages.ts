@@ -1,168 +1,32 @@
-/**
- * The stages of `compare --all`. The steady runs are an ordinary comparison, and its folder has a subfolder with the
- * blocks of each further stage. All stages share the builds and one time budget.
- */
+/** A question is a list of stages. `compare.ts` measures them in this order, and a stored comparison is read in the same. */
+import type { Decided } from '../../analysis/compare/judgement/decide-comparison.ts'
+import type { MeasuredBlocks } from './blocks/block-set.ts'
+import { countAlone, countForGate, countIfQuick } from './cost-stage.ts'
+import { followLeaks } from './follow-leaks.ts'
+import { type JudgeOptions, judgeComparison } from './judge-sides.ts'
+import type { Question } from './plan.ts'
+import { settleReports } from './settle-reports.ts'
+import { type ComparedSides, sidesWithoutRuns } from './sides.ts'
+import type { Stage } from './stage.ts'
+import { time, trace } from './time-stage.ts'
+import { timeWorkloads } from './workload-stage.ts'
 
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
-import { DEFAULT_MARGIN } from '../../analysis/compare/metrics/judge.ts'
-import type { CheckedMetric, StageName } from '../../analysis/compare/sections/checks.ts'
-import {
-  judgeMetrics,
-  seemsImproved,
-  seemsRegressed,
-} from '../../analysis/compare/sections/judge-metrics.ts'
-import type { Stages } from '../../analysis/compare/sections/judge-sections.ts'
-import { isCandidateBroken } from '../../analysis/judgement/failures/failed-runs.ts'
-import { missesChangedCode } from '../../analysis/metrics/program-relation.ts'
-import { canPublish } from '../../analysis/metrics/updates.ts'
-import { writeDuration } from '../machine/duration.ts'
-import { UserError } from '../machine/errors.ts'
-import { readText } from '../machine/files/read.ts'
-import { removeLeftovers, writeWhole } from '../machine/files/write.ts'
-import type { BlockRunOptions } from '../measurements/block-run-options.ts'
-import {
-  comparedRuns,
-  holdsBlocks,
-  isComplete,
-  type MeasuredBlocks,
-  readBlocks,
-  storedPlan,
-} from './blocks/block-set.ts'
-import type { Sides } from './blocks/block-trials.ts'
-import { measureBlocks } from './blocks/measure-blocks.ts'
-import type { Pairing } from './blocks/round.ts'
-import { buildSides } from './build-sides.ts'
-import {
-  type LaterStage,
-  type Plan,
-  type PlanWithDeadline,
-  STEADY_SHARE,
-  type Timing,
-} from './plan.ts'
-
-/** The file in a stage's folder that says why its runs could not be made. */
-export const FAILURE_FILE = 'failure.txt'
-
-/** Each stage may exceed the budget for the blocks that a verdict needs, and long runs for leaks and the cost runs follow. */
-const OVERRUN_MS = 420_000
-/** Crash runs that take turns need eight minutes, and subjects that need a long warm-up are as slow. */
-const SLOW_OVERRUN_MS = 1_200_000
-const TIME_UP = 'the time was up; continue with --resume'
-
-/** The most time that the stages after the steady one may take, of a whole budget of `budgetMs`. */
-export function laterStagesMs({ builds, runOptions }: Sides, budgetMs: number): number {
-  const isSlow = !runOptions.isDuet || Object.values(builds).some(({ program }) => program.warmupMs)
-  return (1 - STEADY_SHARE) * budgetMs + (isSlow ? SLOW_OVERRUN_MS : OVERRUN_MS)
+export const STAGES: Readonly<Record<Question['kind'], readonly Stage[]>> = {
+  plain: [settleReports, countIfQuick, time, trace],
+  timed: [settleReports, time, trace],
+  all: [settleReports, time, timeWorkloads, followLeaks, countForGate, trace],
+  cost: [countAlone],
 }
 
-/** Measures the stages after `steady`, and returns their sides for an explanation. `leftMs` is what remains of the budget. */
-export async function measureLaterStages(
-  steady: MeasuredBlocks,
-  plan: PlanWithDeadline,
-  stages: Record<LaterStage, Timing>,
-  leftMs: number,
-): Promise<Partial<Record<LaterStage, Pairing>>> {
-  const { observer, signal, deadline } = plan
-  const endsAtMs = performance.now() + leftMs
-  const pairings: Partial<Record<LaterStage, Pairing>> = {}
-  for (const stage of ['crash', 'updates'] as const) {
-    if (whySkipped(stage, steady) !== undefined) continue
-    const folder = join(steady.folder, stage)
-    const noteTimeUp = async (): Promise<void> => {
-      if (deadline?.hasPassed) await writeWhole(folder, FAILURE_FILE, TIME_UP)
-    }
-    if (signal.aborted) {
-      await noteTimeUp()
-      continue
-    }
-    const { runOptions, limit } = stages[stage]
-    const ms = Math.max(1, endsAtMs - performance.now())
-    const tracesDir = join(runOptions.tracesDir, steady.id)
-    const ofStage: Plan = {
-      ...plan,
-      ...stages[stage],
-      folder,
-      runOptions: { ...runOptions, resultsDir: steady.folder, tracesDir },
-      limit: limit.kind === 'time' ? { ...limit, ms } : limit,
-    }
-    observer.note(stage === 'crash' ? 'Measuring failure detection.' : 'Measuring updates.')
-    await removeLeftovers([join(folder, FAILURE_FILE)])
-    try {
-      const built = await buildSides(ofStage)
-      const measured = await measureBlocks(ofStage, built, { kind: 'later', stage })
-      pairings[stage] = measured.pairing
-      if (measured.outcome === 'interrupted') await noteTimeUp()
-    } catch (error) {
-      if (signal.aborted) await noteTimeUp()
-      else if (error instanceof UserError) await writeWhole(folder, FAILURE_FILE, error.message)
-      else throw error
-    }
-  }
-  return pairings
+/** Reads every stage that the folder of these blocks has. */
+export async function readSides(blocks: MeasuredBlocks): Promise<ComparedSides> {
+  let sides = sidesWithoutRuns(blocks)
+  for (const stage of blocks.criteria?.stage === 'steady' ? STAGES.all : STAGES.plain)
+    sides = { ...sides, ...(await stage.read?.(blocks, sides)) }
+  return sides
 }
 
-export function whySkipped(stage: LaterStage | 'cost', steady: MeasuredBlocks): string | undefined {
-  const { failures, blocks, executed } = steady
-  if (isCandidateBroken(failures) || !blocks.some(isComplete))
-    return 'not tried, because the steady runs failed'
-  if (missesChangedCode(executed?.base, executed?.candidate))
-    return 'not tried, because both sides run one program'
-  const bothPublish = Object.values(comparedRuns(blocks)).every(canPublish)
-  return stage === 'updates' && !bothPublish ? 'the subject cannot publish updates' : undefined
-}
-
-/** The stored runs of every stage, or why it has none. */
-export async function readStages(steady: MeasuredBlocks): Promise<Stages> {
-  const read = async (stage: LaterStage): Promise<Stages[StageName]> => {
-    const folder = join(steady.folder, stage)
-    if (existsSync(join(folder, FAILURE_FILE))) return await readText(join(folder, FAILURE_FILE))
-    if (!holdsBlocks(folder)) return whySkipped(stage, steady) ?? 'the comparison was interrupted'
-    const measured = await readBlocks(await storedPlan(folder, steady.folder))
-    return measured.outcome === 'complete' ? stageOf(measured) : 'the comparison was interrupted'
-  }
-  return {
-    steady: stageOf(steady),
-    crash: await read('crash'),
-    updates: await read('updates'),
-  } as Stages
-}
-
-function stageOf({ blocks, failures, options = {} }: MeasuredBlocks): Stages[StageName] {
-  const { scenario, durationMs, updates, project } = options as BlockRunOptions
-  const flags = [
-    ...projectFlags(project),
-    ...(scenario === 'crash'
-      ? ['--scenario', scenario, '--duration', writeDuration(durationMs), '--jobs', 'auto']
-      : []),
-    ...(updates ? ['--updates', String(updates.rate)] : []),
-  ]
-  return { ...comparedRuns(blocks), failures, flags }
-}
-
-export function projectFlags(project: BlockRunOptions['project']): string[] {
-  return Object.entries(project ?? {}).flatMap(([name, command]) =>
-    command ? [`--${name}`, command] : [],
-  )
-}
-
-/** Why a stage is worth profiling, most important first. */
-const REASONS_TO_EXPLAIN: readonly ((checked: CheckedMetric) => boolean)[] = [
-  ({ result }) => result.verdict === 'regression',
-  seemsRegressed,
-  (checked) => checked.result.verdict === 'improvement' || seemsImproved(checked),
-]
-
-/** The stage with the most important change that a profile or a trace can explain. */
-export function toExplain(
-  stages: Stages,
-  pairings: Partial<Record<StageName, Pairing>>,
-): Pairing | undefined {
-  const checked = (['steady', 'updates'] as const).flatMap((stage) => {
-    const [runs, pairing] = [stages[stage], pairings[stage]]
-    if (typeof runs !== 'object' || pairing === undefined) return []
-    return judgeMetrics(stage, runs, pairing.set.criteria?.margin ?? DEFAULT_MARGIN)
-  })
-  const [first] = REASONS_TO_EXPLAIN.flatMap((applies) => checked.filter(applies))
-  return first && pairings[first.stage]
+/** The answer for these blocks and the other stages in their folder. The blocks need not be stored or finished. */
+export async function answerFor(blocks: MeasuredBlocks, options: JudgeOptions): Promise<Decided> {
+  return await judgeComparison(await readSides(blocks), options)
 }

@@ -14,19 +14,19 @@ import { type CommitSide, isCommit, type NamedSide, refuseSame, sideNamed } from
 import type { Request } from './plan.ts'
 import { sidesOfFile } from './samples/file-sides.ts'
 import { sampleSides } from './samples/sample-sides.ts'
-import { recordedSides } from './sides.ts'
-import { type LocatedSides, locatedSides } from './staged-sides.ts'
+import { type ComparedSides, recordedSides } from './sides.ts'
+import { readSides } from './stages.ts'
 
 const CANNOT_START =
   'Nothing says how to start the program, so stored results answer. To measure both commits, add --start.'
 
 /** Returns undefined if the sides must be measured. */
-export async function findStored(request: Request): Promise<LocatedSides | undefined> {
-  const located = await locate(request)
-  return located && { ...located, sides: { ...located.sides, isStored: true } }
+export async function findStored(request: Request): Promise<ComparedSides | undefined> {
+  const sides = await locate(request)
+  return sides && { ...sides, isStored: true }
 }
 
-async function locate(request: Request): Promise<LocatedSides | undefined> {
+async function locate(request: Request): Promise<ComparedSides | undefined> {
   const { base, candidate, measure, runOptions } = request
   const { resultsDir } = runOptions
   if (base === undefined) refuse('compare needs a base')
@@ -35,7 +35,7 @@ async function locate(request: Request): Promise<LocatedSides | undefined> {
   const path = existsSync(base) ? base : join(resultsDir, base)
   if (candidate === undefined && holdsBlocks(path)) {
     const blocks = await readBlocks(await storedPlan(path, resultsDir))
-    return await locatedSides(blocks)
+    return await readSides(blocks)
   }
   const places = {
     resultsDir,
@@ -45,7 +45,7 @@ async function locate(request: Request): Promise<LocatedSides | undefined> {
   }
   const one = await sideNamed(base, places)
   if (one.kind === 'samples' && candidate === undefined)
-    return { sides: sampleSides(sidesOfFile(one.samples)) }
+    return sampleSides(sidesOfFile(one.samples))
   const other = await sideNamed(candidate, places)
   if (isCommit(one) && isCommit(other)) return await findCommits(one, other, request)
   refuseSame(one, other)
@@ -57,7 +57,7 @@ async function findCommits(
   base: CommitSide,
   candidate: CommitSide,
   request: Request,
-): Promise<LocatedSides | undefined> {
+): Promise<ComparedSides | undefined> {
   const { measure, observer, runOptions, repositoryFolder } = request
   const mayMeasure = measure !== 'never'
   if (mayMeasure && (runOptions.project || isBuildable(repositoryFolder))) return undefined
@@ -72,16 +72,16 @@ async function findCommits(
   if (mayMeasure) observer.note(CANNOT_START)
   if (blocks === undefined) return fromRecorded(base, candidate, request)
   observer.note(`Reading the measurement ${blocks.id}.`)
-  return await locatedSides(blocks)
+  return await readSides(blocks)
 }
 
 function fromRecorded(
   base: NamedSide,
   candidate: NamedSide,
   { measure, criteria }: Request,
-): LocatedSides {
+): ComparedSides {
   const empty = [base, candidate].filter(isCommit).find(({ runs }) => runs.length === 0)
-  if (empty === undefined) return { sides: recordedSides(base, candidate, criteria.primary) }
+  if (empty === undefined) return recordedSides(base, candidate, criteria.primary)
   const edit = empty.revision.commit?.dirty ? ' as it is now' : ''
   throw new UserError(`there are no recorded runs of ${empty.label}${edit}`, {
     suggestion:

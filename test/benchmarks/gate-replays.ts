@@ -24,7 +24,7 @@ import { outcomesOf } from '../../analysis/judgement/findings/assess-sides.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { seededRandom } from '../../analysis/statistics/seeded-random.ts'
 import { readBlocks, storedPlan } from '../../harness/compare/blocks/block-set.ts'
-import { readStages } from '../../harness/compare/stages.ts'
+import { readStages } from '../../harness/compare/workload-stage.ts'
 
 const REPLAYS = 500
 const MARGIN = 0.05

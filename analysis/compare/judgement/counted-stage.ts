@@ -65,6 +65,16 @@ export function countedStage(counted: Counted, margin: number): CountedStage {
   return { cost, verdict, changes, findings }
 }
 
+/** A candidate may be too slow or too broken to be counted, so a stage that has only the reason for its failure denies the ✓. */
+export function uncountedFindings(stage: Counted | string | undefined): SideFinding[] {
+  return when(
+    typeof stage === 'string',
+    'stopped-early',
+    `the cost could not be counted: ${stage}`,
+    null,
+  )
+}
+
 /** What the counted runs have shown beside their values. It leaves the verdict on the timings as it is. */
 export function findingsOfCounts(
   { warnings }: Counted,

@@ -45,9 +45,8 @@ async function decided(sides, trials) {
     seed: 1,
     resultsDir: folder.path,
     tracesDir: folder.path,
-    explanation,
   }
-  const { comparison } = await judgeSides({ ...equal, ...sides }, folder.path, options)
+  const { comparison } = await judgeSides({ ...equal, ...sides, explanation }, folder.path, options)
   return [comparison.decision.mark, comparison.decision.exitCodes.regression]
 }
 
@@ -138,7 +137,7 @@ test('with --all, the sections decide, and a failure of a later stage counts', a
     flags: [],
   })
   const withCrashStage = (crash) =>
-    decided({ ...FAILURES, all: { stages: { steady: stageOf(0), crash } } })
+    decided({ ...FAILURES, workloads: { steady: stageOf(0), crash } })
   assert.deepEqual(await withCrashStage('interrupted'), ['attention', 1])
   assert.deepEqual(await withCrashStage(stageOf(6)), ['bad', 99])
 })

@@ -65,8 +65,8 @@ function trialsOf(base: object, candidate: object) {
 
 async function judged(blocks, explanation = undefined, { primary, stopped = 'decided' } = {}) {
   const sides = measuredSides({ ...SET, criteria: { ...CRITERIA, primary }, blocks, stopped })
-  const options = { ...CRITERIA, primary, seed: 1, resultsDir: 'results', explanation }
-  return withDecision(await judgeComparison(sides, options))
+  const options = { ...CRITERIA, primary, seed: 1, resultsDir: 'results' }
+  return withDecision(await judgeComparison({ ...sides, explanation }, options))
 }
 
 /** The exit codes are those without --fail-on, and with `regression`, `any-regression` and `inconclusive`. */

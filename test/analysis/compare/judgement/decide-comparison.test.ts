@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { evidenceOfRuns } from '../../../../analysis/compare/judgement/comparison.ts'
-import { countedStage, needsTracing } from '../../../../analysis/compare/judgement/counted-stage.ts'
+import {
+  countedStage,
+  needsTracing,
+  uncountedFindings,
+} from '../../../../analysis/compare/judgement/counted-stage.ts'
 import {
   decideComparison,
   findingsOfValues,
@@ -23,7 +27,6 @@ import { parseComparison } from '../../../../analysis/records/comparison.ts'
 import { usableRun } from '../../../../analysis/records/evidence.ts'
 import { plain } from '../../../../harness/cli/terminal/paint.ts'
 import { renderDocument } from '../../../../harness/cli/terminal/render-document.ts'
-import { withCounted } from '../../../../harness/compare/staged-sides.ts'
 import { LAZY, measuredCost } from '../../../support/cost-runs.ts'
 
 /** Eight blocks, in which the candidate's RTT is `factor` times the base's, plus and minus `spread` in turn. */
@@ -199,7 +202,7 @@ test('a changed file that the replay does not load is named, and denies the ✓ 
 })
 
 test('counting that was begun and failed fails the gate', () => {
-  const { findings } = withCounted({ warnings: [] }, 'the agent would take too long')
+  const findings = uncountedFindings('the agent would take too long')
   const stage = { required: [usableRun(1)], findings }
   const { verdict, decision } = withDecision(decideComparison(compared({}), [stage]))
   assert.deepEqual(

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { costReportInput } from '../../../harness/compare/report-cost.ts'
+import { decideComparison } from '../../../analysis/compare/judgement/decide-comparison.ts'
+import { withDecision } from '../../../analysis/compare/report/comparison-verdict.ts'
+import { costRows } from '../../../harness/compare/cost-rows.ts'
 import { measuredCost } from '../../support/cost-runs.ts'
 
 const build = { revision: { checkout: 'member', subject: '' } }
@@ -15,11 +17,8 @@ test('if no changed function ran, neither equal nor lower costs get a ✓, and a
       {},
       { ...SIDES, changed },
     )
-    const {
-      verdict,
-      decision,
-      flaws = [],
-    } = costReportInput(measurement, undefined, SETUP, { margin: 0.05 }, 'id').comparison
+    const { values, stages } = costRows(measurement, SETUP, { id: 'id', margin: 0.05 }).rows
+    const { verdict, decision, flaws = [] } = withDecision(decideComparison(values, stages))
     return [verdict, decision.mark, ...flaws.map(({ kind }) => kind)]
   }
   assert.deepEqual(

@@ -1,0 +1,107 @@
+/** The stage that times both sides, and the one that traces them. They share the clusters of the timed rounds. */
+import { rttChangeS } from '../../analysis/compare/changes/rtt-cause.ts'
+import { needsTracing } from '../../analysis/compare/judgement/counted-stage.ts'
+import { interimText } from '../../analysis/compare/report/comparison-verdict.ts'
+import { outweighsMedian } from '../../analysis/compare/tail/tail-row.ts'
+import { costMetricNamed } from '../../analysis/cost/metrics/cost-metrics.ts'
+import { isCandidateBroken } from '../../analysis/judgement/failures/failed-runs.ts'
+import { findingsOfCommits } from '../../analysis/metrics/commit-settings.ts'
+import { interrupted } from '../machine/errors.ts'
+import { holdsBlocks, isComplete, readBlocks, storedPlan } from './blocks/block-set.ts'
+import type { Sides } from './blocks/block-trials.ts'
+import { type Measured, measureBlocks } from './blocks/measure-blocks.ts'
+import { judgeComparison } from './judge-sides.ts'
+import { type ComparedSides, measuredSides } from './sides.ts'
+import type { Stage, StagedSides, StagePlan } from './stage.ts'
+import { explainingMs, explainSides, storedExplanation } from './traced-trials/explain-sides.ts'
+import { Tracing } from './traced-trials/tracing.ts'
+import { laterStagesMs, toExplain } from './workload-stage.ts'
+
+export const time: Stage = {
+  async measure(plan, sides) {
+    const steady = plan.signal.aborted ? undefined : await timeBlocks(plan, sides)
+    if (!steady?.blocks.length) return await interruptedSides(plan, sides)
+    return { ...measuredSides(steady), steady, pairings: { steady: steady.pairing } }
+  },
+  read: async (blocks) => measuredSides(blocks),
+}
+
+export const trace: Stage = {
+  async measure(plan, sides) {
+    const request = await traceRequest(plan, sides)
+    if (request === undefined) return undefined
+    const earlier = await storedExplanation(plan.folder)
+    return { explanation: (await explainSides(request, plan)) ?? earlier }
+  },
+  read: async ({ folder }) => ({ explanation: await storedExplanation(folder) }),
+}
+
+/** An interruption before the first run throws, which must not cost the counts their report. This then returns undefined. */
+async function timeBlocks(
+  plan: StagePlan,
+  { counted }: ComparedSides,
+): Promise<Measured | undefined> {
+  const { question, explains, runOptions, built, observer, signal } = plan
+  // Counts or later stages may make the tracing needless. The tools see only idle clusters of real members.
+  const isTracedFirst =
+    explains &&
+    counted === undefined &&
+    question.kind !== 'all' &&
+    !(runOptions.updates || runOptions.peers || runOptions.weather)
+  const tracing = isTracedFirst ? new Tracing(built, (text) => observer.note(text)) : undefined
+  plan.resources.use(tracing)
+  const laterMs = (sides: Sides): number =>
+    (question.kind === 'all' ? laterStagesMs(sides, question.budgetMs) : 0) +
+    (explains ? explainingMs(sides, plan) : 0)
+  try {
+    return await measureBlocks(plan, built, { kind: 'first', laterMs, tracing })
+  } catch (error) {
+    if (counted !== undefined && signal.aborted) return undefined
+    throw error
+  }
+}
+
+/** What the folder has of a comparison that was interrupted before it timed a block. Throws if that is nothing. */
+async function interruptedSides(
+  { id, folder, seed, built: { builds } }: StagePlan,
+  { counted }: ComparedSides,
+): Promise<Partial<ComparedSides>> {
+  const stored = holdsBlocks(folder) ? await storedPlan(folder, folder) : undefined
+  if (stored?.set.blocks.length) return measuredSides(await readBlocks(stored))
+  if (typeof counted !== 'object' || counted.runs.length === 0)
+    throw interrupted('interrupted before a block was finished: there is nothing to compare yet')
+  return {
+    facts: [`seed ${seed}`, id],
+    findings: findingsOfCommits(builds.base.executed, builds.candidate.executed),
+    shortfall: `the comparison was interrupted before it timed round trips. Continue with swimbench compare --resume ${id}`,
+  }
+}
+
+/** What to trace, if a row has changed without a known cause or the counts leave out a part of the program. */
+async function traceRequest(plan: StagePlan, sides: StagedSides) {
+  const { runOptions, criteria, seed, folder } = plan
+  const { steady, workloads, pairings = {} } = sides
+  if (!plan.explains || steady?.outcome !== 'complete' || steady.abandoned) return undefined
+  if (!steady.blocks.some(isComplete) || isCandidateBroken(steady.failures)) return undefined
+  const judgeOptions = { ...runOptions, ...criteria, seed }
+  const { comparison, ruling, counts } = await judgeComparison(sides, judgeOptions)
+  if (ruling.because === 'shared-file') return undefined
+  const timed = (comparison.changes ?? []).filter(({ name }) => !costMetricNamed(name))
+  // A count cannot say in which part of a round trip a few probes are slow.
+  const hasSlowRow = comparison.extraRows?.some(({ verdict }) => verdict === 'regression')
+  const isSteadyOpen = hasSlowRow || !counts || needsTracing(counts, timed)
+  const ofSections = workloads && toExplain(workloads, pairings)
+  const isAnswered = ruling.because === 'worse-section'
+  const pairing = ofSections ?? (isSteadyOpen && !isAnswered ? steady.pairing : undefined)
+  if (pairing === undefined) return undefined
+  const isSteady = pairing === steady.pairing
+  const delayS = isSteady ? rttChangeS(comparison) : undefined
+  return {
+    ...pairing,
+    folder,
+    tail: isSteady && outweighsMedian(comparison) ? comparison.tail : undefined,
+    delayS: delayS && delayS > 0 ? delayS : undefined,
+    skipsSmallHeaps: hasSlowRow || comparison.verdict === 'regression',
+    interim: interimText({ comparison, ruling }),
+  }
+}
