@@ -52,7 +52,7 @@ async function measure(plan: Plan, request: Request): Promise<StagedSides> {
   if (!plan.measuresIdentical && (await areIdentical(built.builds)))
     return { ...sides, rows: await identicalRows({ ...plan, seed: request.seed ?? 0 }, built) }
 
-  using resources = new DisposableStack()
+  await using resources = new AsyncDisposableStack()
   for (const stage of STAGES[question.kind]) {
     const { steady, plan: blocks } = sides
     const ofStage = {

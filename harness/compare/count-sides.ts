@@ -1,7 +1,7 @@
 /** Counts both sides for any stage of `cost-stage.ts`, announces the answer, and explains a change. */
 
 import { countedStage } from '../../analysis/compare/judgement/counted-stage.ts'
-import { countsText } from '../../analysis/compare/report/counted-statement.ts'
+import { countsText } from '../../analysis/compare/report/comparison-verdict.ts'
 import { leadingCell } from '../../analysis/cost/judgement/cost-cells.ts'
 import { isUnreached } from '../../analysis/cost/judgement/describe-coverage.ts'
 import { judgeCost } from '../../analysis/cost/judgement/judge-cost.ts'

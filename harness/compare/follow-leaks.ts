@@ -3,9 +3,8 @@
  * repeated as one long run of each side. These runs are not timed, and run at the same time.
  */
 import { join } from 'node:path'
-import { STAGES, type StageName } from '../../analysis/compare/sections/checks.ts'
-import { judgeMetrics, type LongRuns } from '../../analysis/compare/sections/judge-metrics.ts'
-import type { MeasuredStage, Stages } from '../../analysis/compare/sections/judge-sections.ts'
+import { STAGES } from '../../analysis/compare/sections/checks.ts'
+import { checkedIn, type Stages } from '../../analysis/compare/sections/judge-sections.ts'
 import { withinDeadline } from '../measurements/experiment/deadline.ts'
 import { runPlan } from '../measurements/experiment/engine.ts'
 import { clusterExecutor } from '../measurements/experiment/executors.ts'
@@ -31,14 +30,18 @@ export const followLeaks: Stage = {
   }),
 }
 
-async function measureLongRuns(plan: Plan, { workloads, pairings }: StagedSides): Promise<void> {
+async function measureLongRuns(
+  plan: Plan,
+  { workloads = {}, pairings = {} }: StagedSides,
+): Promise<void> {
+  const leaking = checkedIn(workloads, plan.criteria.margin)
+    .filter(({ leak, result }) => leak && result.verdict === 'regression')
+    .map(({ stage }) => stage)
   // If every member restarted now and then, a cache would never be full.
   using crashes = registerScenario(crashSameMember, 'crash')
-  const trials = STAGES.flatMap((stage): Trial[] => {
-    const [runs, ofStage] = [workloads?.[stage], pairings?.[stage]]
-    if (typeof runs !== 'object' || ofStage === undefined) return []
-    const checked = judgeMetrics(stage, runs, plan.criteria.margin)
-    if (!checked.some(({ leak, result }) => leak && result.verdict === 'regression')) return []
+  const trials = [...new Set(leaking)].flatMap((stage): Trial[] => {
+    const ofStage = pairings[stage]
+    if (ofStage === undefined) return []
     const runOptions = {
       ...ofStage.runOptions,
       ...(stage === 'crash' && { scenario: crashes.key }),
@@ -76,15 +79,13 @@ async function measureLongRuns(plan: Plan, { workloads, pairings }: StagedSides)
 async function withLongRuns(stages: Stages, folder: string): Promise<Stages> {
   const attemptsOf = await storedAttempts(join(folder, FOLDER))
   const recordOf = async (name: string) => (await attemptsOf(name)).at(-1)
-  const all: Partial<Record<StageName, (MeasuredStage & LongRuns) | string>> = { ...stages }
+  const all = { ...stages }
   for (const stage of STAGES) {
     // Up to 0.9.0, the long steady runs stood in for long crash runs.
     const followed = stage === 'crash' && !(await recordOf('crash-base')) ? 'steady' : stage
-    const [runs, base, candidate] = [
-      stages[stage],
-      await recordOf(`${followed}-base`),
-      await recordOf(`${followed}-candidate`),
-    ]
+    const runs = stages[stage]
+    const base = await recordOf(`${followed}-base`)
+    const candidate = await recordOf(`${followed}-candidate`)
     const isWhole = [base, candidate].every(
       (one) => one?.outcome === 'complete' && !one.exits?.length,
     )

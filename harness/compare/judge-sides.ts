@@ -40,13 +40,8 @@ import { segmentChanges } from '../../analysis/compare/report/segment-changes.ts
 import { METRIC_CHECKS } from '../../analysis/compare/sections/checks.ts'
 import { withCostSection } from '../../analysis/compare/sections/cost-section.ts'
 import { countersUnderLoad } from '../../analysis/compare/sections/judge-metrics.ts'
+import { evidenceOf, withSections } from '../../analysis/compare/sections/judge-sections.ts'
 import {
-  evidenceOf,
-  type Stages,
-  withSections,
-} from '../../analysis/compare/sections/judge-sections.ts'
-import {
-  plainCounts,
   plainRegressions,
   STEADY_DESIGN,
 } from '../../analysis/compare/sections/plain-regressions.ts'
@@ -54,7 +49,6 @@ import { compareTails } from '../../analysis/compare/tail/tail-row.ts'
 import { firstFew } from '../../analysis/formatting/format.ts'
 import { blamedSide, withTrialFailures } from '../../analysis/judgement/failures/failed-runs.ts'
 import {
-  type ComparisonEvidence,
   defaultPrimary,
   findingsOfSides,
   findingsOfTrials,
@@ -65,6 +59,7 @@ import type { CompareOptions, Comparison } from '../../analysis/records/comparis
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { readText } from '../machine/files/read.ts'
 import { refuse } from '../machine/option.ts'
+import type { SideName } from '../measurements/side-names.ts'
 import { refuseInvalidPrimary } from './blocks/refuse-metrics.ts'
 import { designOptions } from './blocks/stopping.ts'
 import { capturedChanges } from './captured-changes.ts'
@@ -116,11 +111,15 @@ type TimedRows = Rows & { readonly counts?: CountedStage | undefined }
 async function timedRows(sides: ComparedSides, judgeOptions: JudgeOptions): Promise<TimedRows> {
   const { base, candidate, workloads, counted, explanation, invalidRuns, shortfall } = sides
   const options = await compareOptionsFor(sides, judgeOptions)
-  const records = { base: recordsOf(base), candidate: recordsOf(candidate) }
+  const records = recordsOf(sides)
   const runs = [...records.base, ...records.candidate]
-  const { values, evidence, counts, otherStages } = workloads
-    ? judgeAll(sides, workloads, options)
-    : judgePlain(sides, options)
+  const { values, stages: ofCounts, counts } = judgeMetricsAndCounts(sides, options)
+  const { failures, findings = [] } = workloads
+    ? evidenceOf(workloads)
+    : {
+        failures: sides.failures,
+        findings: findingsOfSides(records, { command: 'compare', primary: options.primary }),
+      }
   const obstacle = rttPreventedBy(records, options.primary)
   const timed: StageResult = {
     required: [
@@ -133,14 +132,14 @@ async function timedRows(sides: ComparedSides, judgeOptions: JudgeOptions): Prom
     findings: [
       ...(sides.findings ?? []),
       ...(workloads ? [] : uncountedFindings(counted)),
-      ...withReplyFindings(withOneRttFinding(evidence.findings ?? [], records), records),
+      ...withReplyFindings(withOneRttFinding(findings, records), records),
       ...noiseFindings(values),
     ],
-    failures: withTrialFailures(evidence.failures, explanation?.trials),
+    failures: withTrialFailures(failures, explanation?.trials),
     // Neither a longer run nor another pattern would help, and the finding has the advice.
     shortfall: obstacle && sides.plan?.stopped === 'unmeasurable' ? UNTIMED : shortfall,
   }
-  const stages = [timed, ...otherStages, { findings: findingsOfTrials(explanation?.trials) }]
+  const stages = [timed, ...ofCounts, { findings: findingsOfTrials(explanation?.trials) }]
   const unboundedMetrics = options.primary.filter((id) => !options.bounded?.includes(id))
   const unusedFloor = sides.isSelf
     ? []
@@ -153,7 +152,15 @@ async function timedRows(sides: ComparedSides, judgeOptions: JudgeOptions): Prom
   const measured: Comparison = {
     schemaVersion: 1,
     ...values,
-    changes: [...(values.changes ?? []), ...ofCalls, ...listedChanges(sides, options)],
+    changes: [
+      ...(values.changes ?? []),
+      ...ofCalls,
+      ...(explanation ? trialChanges(explanation) : []),
+      ...counterChanges(base.side, candidate.side, options),
+      ...(typeof workloads?.updates === 'object'
+        ? countersUnderLoad(workloads.updates, options.margin)
+        : []),
+    ],
     ...(extraRows.length > 0 && { extraRows }),
     ...(tail && { tail }),
     ...(obstacle && { rttPreventedBy: obstacle }),
@@ -169,7 +176,7 @@ async function timedRows(sides: ComparedSides, judgeOptions: JudgeOptions): Prom
       ...withoutSymptoms(values, timed).map((one) =>
         isBesideThePoint(one, obstacle) ? { ...one, advice: null } : one,
       ),
-      ...findingsWithAdvice(stages.flatMap(({ findings = [] }) => findings)),
+      ...findingsWithAdvice(stages.flatMap((stage) => stage.findings ?? [])),
       ...sides.warnings,
       ...unusedFloor,
       ...(explanation?.warnings ?? []),
@@ -178,59 +185,37 @@ async function timedRows(sides: ComparedSides, judgeOptions: JudgeOptions): Prom
   return { values: withAssumptions(measured, runs), stages, counts }
 }
 
-type Judged = {
-  readonly values: Comparison
-  /** That of the timed runs. */
-  readonly evidence: ComparisonEvidence
-  readonly counts: CountedStage | undefined
-  readonly otherStages: readonly StageResult[]
-}
-
-function judgePlain(sides: ComparedSides, options: CompareOptions): Judged {
-  const { base, candidate, explanation: trials, failures } = sides
+/** `--all` judges its sections, and keeps any regression that a plain comparison would find in the same runs and counts. */
+function judgeMetricsAndCounts(sides: ComparedSides, options: CompareOptions): TimedRows {
+  const { base, candidate, workloads, plan, explanation } = sides
+  const { margin } = options
   const counted = typeof sides.counted === 'object' ? sides.counted : undefined
-  const records = { base: recordsOf(base), candidate: recordsOf(candidate) }
-  const counts = counted && countedStage(counted, options.margin)
-  const levelledOff = refutedGrowth(counts?.cost, trials)
-  const seeksLeaks = !!counts || !!trials?.candidate.flat().some(({ memory }) => memory)
+  // A plain comparison counts only among scripted peers.
+  const isPlain = counted && (!workloads || counted.among === 'peers')
+  const counts = isPlain ? countedStage(counted, margin) : undefined
+  const levelledOff = refutedGrowth(counts?.cost, explanation)
+  if (workloads) {
+    const judgedElsewhere = METRIC_CHECKS.map(({ metric }) => metric)
+    const steady = compareSides(base.side, candidate.side, options, { judgedElsewhere })
+    const timed = withSections(steady, workloads, margin)
+    const { values, ...ofCost } = withCostSection(timed, sides.counted, margin)
+    const asPlain = { ...options, ...(plan?.sequential && STEADY_DESIGN) }
+    const plain = compareSides(base.side, candidate.side, asPlain, { levelledOff })
+    return { values, stages: [ofCost, plainRegressions(values, plain, counts)], counts }
+  }
+  const records = recordsOf(sides)
+  const pace = paceFromRtt(records)
+  const seeksLeaks = !!counts || !!explanation?.candidate.flat().some(({ memory }) => memory)
   const values = {
-    ...compareSides(base.side, candidate.side, options, {
-      levelledOff,
-      pace: paceFromRtt(records),
-    }),
+    ...compareSides(base.side, candidate.side, options, { levelledOff, pace }),
     ...(counts && { cost: counts.cost }),
     ...(counted && sides.commits && { bisectFlags: counted.flags }),
     ...idleMark([...records.base, ...records.candidate]),
-    ...(sides.plan && steadyMark(records.base)),
-    ...lowerThanRun(sides.plan?.lastRun, records),
-    ...(sides.plan && !sides.isSelf && { unjudged: unjudgedIn(records.base, seeksLeaks) }),
+    ...(plan && steadyMark(records.base)),
+    ...lowerThanRun(plan?.lastRun, records),
+    ...(plan && !sides.isSelf && { unjudged: unjudgedIn(records.base, seeksLeaks) }),
   }
-  const findings = findingsOfSides(records, { command: 'compare', primary: options.primary })
-  return { values, evidence: { failures, findings }, counts, otherStages: counts ? [counts] : [] }
-}
-
-function judgeAll(sides: ComparedSides, stages: Stages, options: CompareOptions): Judged {
-  const { base, candidate, plan, counted: cost, explanation: trials } = sides
-  const { margin } = options
-  const judgedElsewhere = METRIC_CHECKS.map(({ metric }) => metric)
-  const steady = compareSides(base.side, candidate.side, options, { judgedElsewhere })
-  const timed = withSections(steady, stages, margin)
-  const { values, ...ofCost } = withCostSection(timed, cost, margin)
-  const counts = plainCounts(cost, margin)
-  const asPlain = { ...options, ...(plan?.sequential && STEADY_DESIGN) }
-  const levelledOff = refutedGrowth(counts?.cost, trials)
-  const plain = compareSides(base.side, candidate.side, asPlain, { levelledOff })
-  const otherStages = [ofCost, plainRegressions(values, plain, counts)]
-  return { values, evidence: evidenceOf(stages), counts, otherStages }
-}
-
-function listedChanges(sides: ComparedSides, options: CompareOptions) {
-  const loaded = sides.workloads?.updates
-  return [
-    ...(sides.explanation ? trialChanges(sides.explanation) : []),
-    ...counterChanges(sides.base.side, sides.candidate.side, options),
-    ...(typeof loaded === 'object' ? countersUnderLoad(loaded, options.margin) : []),
-  ]
+  return { values, stages: counts ? [counts] : [], counts }
 }
 
 function withoutSymptoms({ warnings, verdict }: Comparison, { shortfall, failures }: StageResult) {
@@ -247,6 +232,7 @@ export async function judgeSides(
 ): Promise<ComparisonReportInput> {
   const { base, candidate, explanation } = sides
   const comparison = withDecision(await judgeComparison(sides, judgeOptions))
+  const records = recordsOf(sides)
   const histograms = { base: await histogramsOf(base), candidate: await histogramsOf(candidate) }
   const rtts =
     histograms.base.length > 0 && histograms.candidate.length > 0 ? histograms : undefined
@@ -259,14 +245,15 @@ export async function judgeSides(
     facts: sides.rows ? sides.facts : [...sides.facts, ...factsOf(comparison.options)],
     rtts,
     shift: rtts && shiftFunction(rtts.base, rtts.candidate, { seed: judgeOptions.seed }),
-    segments: segmentChanges(recordsOf(base), recordsOf(candidate)),
+    segments: segmentChanges(records.base, records.candidate),
     profiles: sides.picture ?? (explanation && profileDiffOf(explanation)),
     ...changes,
   }
 }
 
-function recordsOf({ stored }: ComparedSide): RunRecord[] {
-  return stored.map(({ record }) => record)
+function recordsOf({ base, candidate }: ComparedSides): Record<SideName, RunRecord[]> {
+  const ofSide = ({ stored }: ComparedSide) => stored.map(({ record }) => record)
+  return { base: ofSide(base), candidate: ofSide(candidate) }
 }
 
 async function compareOptionsFor(
@@ -298,9 +285,9 @@ async function compareOptionsFor(
 }
 
 /** The scenario's usual metrics. For plain samples: p50 and p99, or else the first metric. */
-function primaryOf({ metrics, base, candidate }: ComparedSides): readonly string[] {
-  if (metrics === undefined)
-    return defaultPrimary({ base: recordsOf(base), candidate: recordsOf(candidate) })
+function primaryOf(sides: ComparedSides): readonly string[] {
+  const { metrics } = sides
+  if (metrics === undefined) return defaultPrimary(recordsOf(sides))
   const percentiles = ['p50', 'p99'].filter((id) => metrics.some((metric) => metric.id === id))
   return percentiles.length > 0 ? percentiles : metrics.slice(0, 1).map(({ id }) => id)
 }
@@ -315,14 +302,8 @@ function refuseUnanswerable(
     // The limit on their number is for the metrics that a user names.
     const named = primary === ofSuite ? primary.slice(0, 1) : primary
     const problem = optionsProblem({ margin, primary: named, metrics })
-    if (problem)
-      refuse(
-        problem,
-        `Metrics of these samples: ${firstFew(
-          metrics.map(({ id }) => id),
-          20,
-        )}.`,
-      )
+    const ids = metrics.map(({ id }) => id)
+    if (problem) refuse(problem, `Metrics of these samples: ${firstFew(ids, 20)}.`)
   }
   const isAsMeasured = plan !== undefined && margin >= (plan.criteria?.margin ?? DEFAULT_MARGIN)
   if (!isAsMeasured) refuseBelowNoise(margin, noiseFloor)

@@ -26,7 +26,6 @@ import {
   circumstancesOf,
   circumstanceText,
   contradictions,
-  type Difference,
   groupComparable,
 } from '../../analysis/metrics/circumstances.ts'
 import { findingsOfCommits, shortList } from '../../analysis/metrics/commit-settings.ts'
@@ -374,7 +373,7 @@ export function earlyAckMark(
   primary: readonly string[],
 ): { readonly isAckedEarly?: true } {
   const isAckedEarly = runs.some(acksEarly)
-  return isAckedEarly && judgesRtt(primary) ? { isAckedEarly } : {}
+  return isAckedEarly && primary.some((id) => id.startsWith('rtt.')) ? { isAckedEarly } : {}
 }
 
 /** Adds what the inferred cycles of any run assume, to the comparison and to its rates per cycle. */
@@ -392,10 +391,6 @@ export function ratesAssuming(
   return changes.map((change) =>
     rttAssumptions && change.per === 'cycle' ? { ...change, rttAssumptions } : change,
   )
-}
-
-function judgesRtt(primary: readonly string[]): boolean {
-  return primary.some((id) => id.startsWith('rtt.'))
 }
 
 /** What `--all` would judge, and a measurement like this one does not. */
@@ -479,7 +474,18 @@ export function comparableRuns(
   base: RecordedSide,
   candidate: RecordedSide,
 ): ChosenRuns & { readonly warnings: readonly Finding[] } {
-  const { chosen, differing } = closestRuns(base, candidate)
+  const candidateGroups = groupsOf(candidate)
+  const pairs = groupsOf(base).flatMap((one) =>
+    candidateGroups.map((other) => ({
+      chosen: { base: one.runs, candidate: other.runs },
+      count: Math.min(one.runs.length, other.runs.length),
+      differing: contradictions(one.circumstances, other.circumstances),
+    })),
+  )
+  // The groups whose conditions differ least, and among those the largest.
+  const [best] = pairs.sort((a, b) => a.differing.length - b.differing.length || b.count - a.count)
+  if (best === undefined) throw new Error('cannot compare a side that has no runs')
+  const { chosen, differing } = best
   if (differing.length > 0 && !(base.kind === 'records' && candidate.kind === 'records')) {
     const texts = differing.map(({ key, here, there }) => {
       const [one, other] = [here, there].map((value) => circumstanceText(key, value ?? ''))
@@ -500,24 +506,6 @@ export function comparableRuns(
       ...exclusionWarnings(candidate, chosen.candidate),
     ],
   }
-}
-
-/** The groups of runs whose conditions differ least, and among those the largest. */
-function closestRuns(
-  base: RecordedSide,
-  candidate: RecordedSide,
-): { readonly chosen: ChosenRuns; readonly differing: readonly Difference[] } {
-  const candidateGroups = groupsOf(candidate)
-  const pairs = groupsOf(base).flatMap((one) =>
-    candidateGroups.map((other) => ({
-      chosen: { base: one.runs, candidate: other.runs },
-      count: Math.min(one.runs.length, other.runs.length),
-      differing: contradictions(one.circumstances, other.circumstances),
-    })),
-  )
-  const [best] = pairs.sort((a, b) => a.differing.length - b.differing.length || b.count - a.count)
-  if (best === undefined) throw new Error('cannot compare a side that has no runs')
-  return best
 }
 
 function groupsOf({ runs }: RecordedSide) {

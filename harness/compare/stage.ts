@@ -20,7 +20,7 @@ export type Stage = {
 export type StagePlan = PlanWithDeadline & {
   readonly built: BuiltSides
   /** They are disposed of after the last stage. */
-  readonly resources: DisposableStack
+  readonly resources: AsyncDisposableStack
   /** The answer that the report would give if the timing ended with these blocks. */
   answerFor(blocks: MeasuredBlocks): Promise<Decided>
 }

@@ -90,9 +90,10 @@ async function traceRequest(plan: StagePlan, sides: StagedSides) {
   // A count cannot say in which part of a round trip a few probes are slow.
   const hasSlowRow = comparison.extraRows?.some(({ verdict }) => verdict === 'regression')
   const isSteadyOpen = hasSlowRow || !counts || needsTracing(counts, timed)
-  const ofSections = workloads && toExplain(workloads, pairings)
+  const changed = workloads && toExplain(workloads, criteria.margin)
   const isAnswered = ruling.because === 'worse-section'
-  const pairing = ofSections ?? (isSteadyOpen && !isAnswered ? steady.pairing : undefined)
+  const pairing =
+    (changed && pairings[changed]) ?? (isSteadyOpen && !isAnswered ? steady.pairing : undefined)
   if (pairing === undefined) return undefined
   const isSteady = pairing === steady.pairing
   const delayS = isSteady ? rttChangeS(comparison) : undefined

@@ -5,14 +5,13 @@
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { DEFAULT_MARGIN } from '../../analysis/compare/metrics/judge.ts'
 import type { CheckedMetric, StageName } from '../../analysis/compare/sections/checks.ts'
+import { seemsImproved, seemsRegressed } from '../../analysis/compare/sections/judge-metrics.ts'
 import {
-  judgeMetrics,
-  seemsImproved,
-  seemsRegressed,
-} from '../../analysis/compare/sections/judge-metrics.ts'
-import type { Stages } from '../../analysis/compare/sections/judge-sections.ts'
+  checkedIn,
+  type MeasuredStage,
+  type Stages,
+} from '../../analysis/compare/sections/judge-sections.ts'
 import { isCandidateBroken } from '../../analysis/judgement/failures/failed-runs.ts'
 import { missesChangedCode } from '../../analysis/metrics/program-relation.ts'
 import { canPublish } from '../../analysis/metrics/updates.ts'
@@ -82,13 +81,6 @@ async function measureLaterStages(
   for (const stage of ['crash', 'updates'] as const) {
     if (whySkipped(stage, steady) !== undefined) continue
     const folder = join(steady.folder, stage)
-    const noteTimeUp = async (): Promise<void> => {
-      if (deadline?.hasPassed) await writeWhole(folder, FAILURE_FILE, TIME_UP)
-    }
-    if (signal.aborted) {
-      await noteTimeUp()
-      continue
-    }
     const { runOptions, limit } = stages[stage]
     const ms = Math.max(1, endsAtMs - performance.now())
     const tracesDir = join(runOptions.tracesDir, steady.id)
@@ -99,18 +91,22 @@ async function measureLaterStages(
       runOptions: { ...runOptions, resultsDir: steady.folder, tracesDir },
       limit: limit.kind === 'time' ? { ...limit, ms } : limit,
     }
-    observer.note(stage === 'crash' ? 'Measuring failure detection.' : 'Measuring updates.')
-    await removeLeftovers([join(folder, FAILURE_FILE)])
     try {
+      signal.throwIfAborted()
+      observer.note(stage === 'crash' ? 'Measuring failure detection.' : 'Measuring updates.')
+      await removeLeftovers([join(folder, FAILURE_FILE)])
       const built = await buildSides(ofStage)
       const measured = await measureBlocks(ofStage, built, { kind: 'later', stage })
       pairings[stage] = measured.pairing
-      if (measured.outcome === 'interrupted') await noteTimeUp()
+      if (measured.outcome === 'complete') continue
     } catch (error) {
-      if (signal.aborted) await noteTimeUp()
-      else if (error instanceof UserError) await writeWhole(folder, FAILURE_FILE, error.message)
-      else throw error
+      if (!signal.aborted) {
+        if (!(error instanceof UserError)) throw error
+        await writeWhole(folder, FAILURE_FILE, error.message)
+        continue
+      }
     }
+    if (deadline?.hasPassed) await writeWhole(folder, FAILURE_FILE, TIME_UP)
   }
   return pairings
 }
@@ -127,21 +123,17 @@ export function whySkipped(stage: LaterStage | 'cost', steady: MeasuredBlocks): 
 
 /** The stored runs of every stage, or why it has none. */
 export async function readStages(steady: MeasuredBlocks): Promise<Stages> {
-  const read = async (stage: LaterStage): Promise<Stages[StageName]> => {
+  const read = async (stage: LaterStage): Promise<MeasuredStage | string> => {
     const folder = join(steady.folder, stage)
     if (existsSync(join(folder, FAILURE_FILE))) return await readText(join(folder, FAILURE_FILE))
     if (!holdsBlocks(folder)) return whySkipped(stage, steady) ?? 'the comparison was interrupted'
     const measured = await readBlocks(await storedPlan(folder, steady.folder))
     return measured.outcome === 'complete' ? stageOf(measured) : 'the comparison was interrupted'
   }
-  return {
-    steady: stageOf(steady),
-    crash: await read('crash'),
-    updates: await read('updates'),
-  } as Stages
+  return { steady: stageOf(steady), crash: await read('crash'), updates: await read('updates') }
 }
 
-function stageOf({ blocks, failures, options = {} }: MeasuredBlocks): Stages[StageName] {
+function stageOf({ blocks, failures, options = {} }: MeasuredBlocks): MeasuredStage {
   const { scenario, durationMs, updates, project } = options as BlockRunOptions
   const flags = [
     ...projectFlags(project),
@@ -167,15 +159,7 @@ const REASONS_TO_EXPLAIN: readonly ((checked: CheckedMetric) => boolean)[] = [
 ]
 
 /** The stage with the most important change that a profile or a trace can explain. */
-export function toExplain(
-  stages: Stages,
-  pairings: Partial<Record<StageName, Pairing>>,
-): Pairing | undefined {
-  const checked = (['steady', 'updates'] as const).flatMap((stage) => {
-    const [runs, pairing] = [stages[stage], pairings[stage]]
-    if (typeof runs !== 'object' || pairing === undefined) return []
-    return judgeMetrics(stage, runs, pairing.set.criteria?.margin ?? DEFAULT_MARGIN)
-  })
-  const [first] = REASONS_TO_EXPLAIN.flatMap((applies) => checked.filter(applies))
-  return first && pairings[first.stage]
+export function toExplain(stages: Stages, margin: number): StageName | undefined {
+  const checked = checkedIn(stages, margin).filter(({ stage }) => stage !== 'crash')
+  return REASONS_TO_EXPLAIN.flatMap((applies) => checked.filter(applies))[0]?.stage
 }

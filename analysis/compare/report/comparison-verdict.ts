@@ -1,7 +1,10 @@
 /** The decision of a comparison in words. */
 
+import { leadingCell } from '../../cost/judgement/cost-cells.ts'
+import { cellClause, sameCostClause, stepAfter } from '../../cost/report/cost-text.ts'
 import { asSentence } from '../../documents/document.ts'
 import type { Answer, Comparison, ComparisonDecision, Verdict } from '../../records/comparison.ts'
+import type { CountedStage } from '../judgement/counted-stage.ts'
 import { ANSWERS, type Decided } from '../judgement/decide-comparison.ts'
 import { ruleOnStored } from '../judgement/former-comparison.ts'
 import { statementOf } from './headline.ts'
@@ -52,4 +55,16 @@ function startsWithName(text: string, { metrics = [] }: Comparison): boolean {
 /** The answer of the timed runs, for the time until the explanation is ready. It has no mark, which that may still change. */
 export function interimText({ comparison, ruling }: Decided): string {
   return `${VERDICT_WORDS[ruling.answer]}: ${statementOf(comparison, ruling).result}.`
+}
+
+/** The same for the counts, which come before the timed runs. */
+export function countsText({ cost, verdict, changes, findings: [finding] }: CountedStage): string {
+  const leading = leadingCell(cost, verdict)
+  if (verdict === 'regression') {
+    const isNamed = cost.functions.length > 0 && changes.every(({ kind }) => kind !== 'failure')
+    return `Regression: ${finding?.message}${leading && isNamed ? `; ${stepAfter(cost, leading)}` : ''}.`
+  }
+  const clause =
+    leading && verdict === 'improvement' ? cellClause(cost, leading) : sameCostClause(cost)
+  return `So far, ${finding?.message ?? clause}.`
 }

@@ -34,38 +34,27 @@ export function sectionTable(sections: readonly Section[]): Block | undefined {
 }
 
 /** The clause about the sections that have the comparison's verdict. The table has the others. */
-export function sectionHeadline(comparison: Comparison, verdict: Verdict): string {
-  const clauses = clausesByVerdict(comparison)
-  const ofGaps = verdict === 'inconclusive' ? clauses.unmeasured : undefined
-  return clauses[verdict] ?? ofGaps ?? presentOf(Object.values(clauses))[0] ?? ''
-}
-
-function clausesByVerdict({
-  sections = [],
-  metrics,
-}: Comparison): Partial<Record<Section['verdict'], string | undefined>> {
-  const having = (verdict: Section['verdict']): string =>
-    new Intl.ListFormat('en').format(
-      sections
-        .filter((one) => one.verdict === verdict)
-        .map(({ name }) => TITLES[name].toLowerCase()),
-    )
+export function sectionHeadline({ sections = [], metrics }: Comparison, verdict: Verdict): string {
   const regressions = sections.flatMap(({ regressions: found = [] }) =>
     found.map(({ headline }) => headline),
   )
-  if (regressions.length > 0)
-    return { regression: regressions.join(regressions.length > 2 ? '; ' : ', and ') }
+  if (regressions.length > 0) return regressions.join(regressions.length > 2 ? '; ' : ', and ')
+  const clause = (wanted: Section['verdict'], start: string): string | undefined => {
+    const titles = sections.filter((one) => one.verdict === wanted).map(({ name }) => TITLES[name])
+    const list = new Intl.ListFormat('en').format(titles).toLowerCase()
+    return list === '' ? undefined : `${start} ${list}`
+  }
   const improvements = metrics
-    .filter(({ role, verdict }) => role === 'primary' && verdict === 'improvement')
+    .filter((one) => one.role === 'primary' && one.verdict === 'improvement')
     .map((metric) => changeClause(metric, false))
-  const clause = (verdict: Section['verdict'], start: string): string | undefined =>
-    having(verdict) === '' ? undefined : `${start} ${having(verdict)}`
-  return {
+  const clauses: Partial<Record<Section['verdict'], string | undefined>> = {
     improvement: improvements.join(', and ') || clause('improvement', 'the candidate is better in'),
     inconclusive: clause('inconclusive', 'a regression is not ruled out in'),
     equivalent: clause('equivalent', 'the candidate is no worse in'),
     unmeasured: clause('unmeasured', 'nothing was measured for'),
   }
+  const ofGaps = verdict === 'inconclusive' ? clauses.unmeasured : undefined
+  return clauses[verdict] ?? ofGaps ?? presentOf(Object.values(clauses))[0] ?? ''
 }
 
 export function bisectCommands({ sections = [], commits }: Comparison): Block[] {

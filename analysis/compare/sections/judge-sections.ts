@@ -44,14 +44,15 @@ import {
   STAGES,
   type StageName,
 } from './checks.ts'
-import { type Blocks, isOpen, judgeMetrics, seemsImproved } from './judge-metrics.ts'
+import { type Blocks, isOpen, judgeMetrics, type LongRuns, seemsImproved } from './judge-metrics.ts'
 import { type WeighedFailure, weighFailures } from './weighed-failures.ts'
 
-export type MeasuredStage = Blocks & {
-  readonly failures: FailureCounts
-  /** The flags with which `bisect` repeats these runs. */
-  readonly flags: readonly string[]
-}
+export type MeasuredStage = Blocks &
+  LongRuns & {
+    readonly failures: FailureCounts
+    /** The flags with which `bisect` repeats these runs. */
+    readonly flags: readonly string[]
+  }
 
 /** The runs of each stage, or a text that says why it has none. */
 export type Stages = Partial<Record<StageName, MeasuredStage | string>>
@@ -78,7 +79,7 @@ type SectionOutcome = {
 /** Replaces the primary metrics and the verdict of `timings`, which compares the steady runs. */
 export function withSections(timings: Comparison, stages: Stages, margin: number): Comparison {
   const measured = measuredIn(stages)
-  const checked = [...measured].flatMap(([stage, blocks]) => judgeMetrics(stage, blocks, margin))
+  const checked = checkedIn(stages, margin)
   const outcomes = [
     ...[...measured].flatMap(([stage, one]) => failureOutcomes(stage, one)),
     ...eventOutcomes(measured),
@@ -155,6 +156,11 @@ export function isStageDecided(
     !checked.some(seemsImproved) &&
     events.every(({ verdict }) => verdict !== 'inconclusive')
   )
+}
+
+/** The judged metrics of every stage that has runs. */
+export function checkedIn(stages: Stages, margin: number): CheckedMetric[] {
+  return [...measuredIn(stages)].flatMap(([stage, blocks]) => judgeMetrics(stage, blocks, margin))
 }
 
 function measuredIn(stages: Stages): Map<StageName, MeasuredStage> {

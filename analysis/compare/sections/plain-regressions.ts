@@ -3,26 +3,15 @@
  * counts are also judged as the plain command judges them. A regression in those is a regression of the whole.
  */
 import type { CompareOptions, Comparison } from '../../records/comparison.ts'
-import { type CountedStage, countedStage } from '../judgement/counted-stage.ts'
+import type { CountedStage } from '../judgement/counted-stage.ts'
 import type { StageResult } from '../judgement/decide-comparison.ts'
 import { changesOf } from '../judgement/rows.ts'
-import type { CostStage } from './cost-section.ts'
 import { STAGE_LOOKS } from './judge-metrics.ts'
 
 /** The level of each of the steady stage's four looks, at which together they keep 95 % confidence. */
 export const STEADY_DESIGN: Pick<CompareOptions, 'alpha' | 'sequential'> = {
   alpha: 0.016,
   sequential: { looks: STAGE_LOOKS.steady },
-}
-
-/** Undefined for counts that the plain command would not have made. */
-export function plainCounts(
-  stage: CostStage | undefined,
-  margin: number,
-): CountedStage | undefined {
-  return typeof stage === 'object' && stage.among === 'peers'
-    ? countedStage(stage, margin)
-    : undefined
 }
 
 /** The regressions of `plain` and `counts` that `all` does not have already. */

@@ -12,10 +12,9 @@ function blocksOf(stage: string, candidate: Behaviour = {}) {
 }
 
 test('--all profiles the stage that got worse, or else the one that improved', () => {
-  const pairings = { steady: { id: 'steady', set: {} }, updates: { id: 'updates', set: {} } }
   const profiled = (change: Behaviour) => {
     const stages = { steady: blocksOf('steady', change), updates: blocksOf('updates', change) }
-    return toExplain(stages as never, pairings as never)?.id
+    return toExplain(stages as never, 0.05)
   }
   const changes = [{}, { rtt: 0.8 }, { latency: 0.5 }, { rtt: 0.8, latency: 2 }, { cpu: 1.145 }]
   assert.deepEqual(changes.map(profiled), [undefined, 'steady', 'updates', 'updates', 'steady'])

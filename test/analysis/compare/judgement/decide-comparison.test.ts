@@ -16,10 +16,7 @@ import { storedComparisonDocument } from '../../../../analysis/compare/report/co
 import { withDecision } from '../../../../analysis/compare/report/comparison-verdict.ts'
 import { scopeOf } from '../../../../analysis/compare/report/scope.ts'
 import { withCostSection } from '../../../../analysis/compare/sections/cost-section.ts'
-import {
-  plainCounts,
-  plainRegressions,
-} from '../../../../analysis/compare/sections/plain-regressions.ts'
+import { plainRegressions } from '../../../../analysis/compare/sections/plain-regressions.ts'
 import { blamesChangedFunction } from '../../../../analysis/cost/report/cost-text.ts'
 import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
 import { shortForm } from '../../../../analysis/documents/short-form.ts'
@@ -236,7 +233,7 @@ test('interrupted counts keep their first answer, without a tick', () => {
 test('--all fails the gate for a count that is within the margin of its section', () => {
   const [counted, timed] = [{ ...costing(1.1), flags: [] }, compared({})]
   const all = withCostSection(timed, counted, 0.05).values
-  const added = plainRegressions(all, timed, plainCounts(counted, 0.05))
+  const added = plainRegressions(all, timed, countedStage(counted, 0.05))
   const { verdict, decision } = withDecision(
     decideComparison(all, [{ required: [usableRun(1)] }, added]),
   )
