@@ -131,6 +131,8 @@ export const change = readonlyObject({
   caller: z.string().optional(),
   /** For a function: it is an event loop, or its work only moved to or from another caller. It is never named as a cause. */
   isIncidental: z.literal(true).optional(),
+  /** For a counter or gauge: the 95 % interval of `candidate` − `base`. Absent before version 0.17.0. */
+  interval: interval.optional(),
   /** For a counter or gauge of `compare --all` that changed in the runs with updates. */
   stage: z.literal('updates').optional(),
   /** For the number of a system call per cycle: the time in it per cycle, under the tracer. Absent if a thread idles in it. */
@@ -293,6 +295,8 @@ const comparison = readonlyObject({
   isIdle: z.literal(true).optional(),
   /** Both sides are one build, as in an A/A test. */
   isSelf: z.literal(true).optional(),
+  /** The command measured nothing, and judged stored results. Absent before version 0.17.0. */
+  isStored: z.literal(true).optional(),
   /** Both commits build the same program, so nothing was measured. */
   isIdentical: z.literal(true).optional(),
   /** With `isIdentical`: the files in which the commits differ. Absent before version 0.10.0. */
@@ -305,6 +309,8 @@ const comparison = readonlyObject({
   timingBound: z.number().optional(),
   /** The members of each timed cluster, if they ran without faults, updates or scripted peers. */
   steadyMembers: z.number().int().positive().optional(),
+  /** With `steadyMembers`: the longest time for which a cluster was timed. Absent before version 0.17.0. */
+  steadyDurationS: z.number().optional(),
   /** Set if the last `run` of the same code had a higher median RTT, with the conditions of the comparison that explain it. */
   lowerThanRun: z
     .object({ runP50S: z.number(), because: z.array(z.enum(['awake', 'realtime'])).readonly() })

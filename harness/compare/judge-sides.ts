@@ -8,7 +8,11 @@ import { rttCauseOf, rttChangeS } from '../../analysis/compare/changes/rtt-cause
 import { callTimeChanges } from '../../analysis/compare/changes/syscall-changes.ts'
 import { trialChanges } from '../../analysis/compare/changes/trial-changes.ts'
 import { evidenceOfRuns } from '../../analysis/compare/judgement/comparison.ts'
-import { type CountedStage, countedStage } from '../../analysis/compare/judgement/counted-stage.ts'
+import {
+  type CountedStage,
+  countedStage,
+  uncountedFindings,
+} from '../../analysis/compare/judgement/counted-stage.ts'
 import {
   type Decided,
   decideComparison,
@@ -34,11 +38,10 @@ import type { ComparisonReportInput } from '../../analysis/compare/report/compar
 import { withDecision } from '../../analysis/compare/report/comparison-verdict.ts'
 import { segmentChanges } from '../../analysis/compare/report/segment-changes.ts'
 import { METRIC_CHECKS } from '../../analysis/compare/sections/checks.ts'
-import { costSectionStage, withCostSection } from '../../analysis/compare/sections/cost-section.ts'
+import { withCostSection } from '../../analysis/compare/sections/cost-section.ts'
 import { countersUnderLoad } from '../../analysis/compare/sections/judge-metrics.ts'
 import { evidenceOf, withSections } from '../../analysis/compare/sections/judge-sections.ts'
 import {
-  plainCounts,
   plainRegressions,
   STEADY_DESIGN,
 } from '../../analysis/compare/sections/plain-regressions.ts'
@@ -46,7 +49,6 @@ import { compareTails } from '../../analysis/compare/tail/tail-row.ts'
 import { firstFew } from '../../analysis/formatting/format.ts'
 import { blamedSide, withTrialFailures } from '../../analysis/judgement/failures/failed-runs.ts'
 import {
-  type ComparisonEvidence,
   defaultPrimary,
   findingsOfSides,
   findingsOfTrials,
@@ -54,10 +56,10 @@ import {
 } from '../../analysis/judgement/findings/assess-sides.ts'
 import { invalidRunWarnings } from '../../analysis/judgement/findings/invalid-runs.ts'
 import type { CompareOptions, Comparison } from '../../analysis/records/comparison.ts'
-import type { Explanation } from '../../analysis/records/explanation.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { readText } from '../machine/files/read.ts'
 import { refuse } from '../machine/option.ts'
+import type { SideName } from '../measurements/side-names.ts'
 import { refuseInvalidPrimary } from './blocks/refuse-metrics.ts'
 import { designOptions } from './blocks/stopping.ts'
 import { capturedChanges } from './captured-changes.ts'
@@ -74,6 +76,7 @@ import {
   type ComparedSides,
   earlyAckMark,
   idleMark,
+  type Rows,
   steadyMark,
   unjudgedIn,
   withAssumptions,
@@ -83,7 +86,6 @@ export type JudgeOptions = Criteria & {
   readonly seed: number
   readonly resultsDir: string
   readonly tracesDir: string
-  readonly explanation?: Explanation | undefined
 }
 
 /** Warnings whose advice misleads when the cause is a lack of valid runs. */
@@ -94,19 +96,30 @@ const SYMPTOM_WARNING_CODES = [
   'unpaired-runs',
 ]
 
-/** Turns the runs into judged measurements, and has them decided. `counts` is the result of the counted stage. */
+/** Has the rows of all stages decided. `counts` is the result of the counted stage. */
 export async function judgeComparison(
   sides: ComparedSides,
   judgeOptions: JudgeOptions,
 ): Promise<Decided & { readonly counts: CountedStage | undefined }> {
-  const { base, candidate, all, invalidRuns, shortfall } = sides
-  const { explanation } = judgeOptions
+  const { values, stages, counts }: TimedRows = sides.rows ?? (await timedRows(sides, judgeOptions))
+  return { ...decideComparison(values, stages), counts }
+}
+
+type TimedRows = Rows & { readonly counts?: CountedStage | undefined }
+
+/** Judges the timed runs, and the counts and traces beside them. */
+async function timedRows(sides: ComparedSides, judgeOptions: JudgeOptions): Promise<TimedRows> {
+  const { base, candidate, workloads, counted, explanation, invalidRuns, shortfall } = sides
   const options = await compareOptionsFor(sides, judgeOptions)
-  const records = { base: recordsOf(base), candidate: recordsOf(candidate) }
+  const records = recordsOf(sides)
   const runs = [...records.base, ...records.candidate]
-  const { values, evidence, counts, otherStages } = all
-    ? judgeAll(sides, all, options, explanation)
-    : judgePlain(sides, options, explanation)
+  const { values, stages: ofCounts, counts } = judgeMetricsAndCounts(sides, options)
+  const { failures, findings = [] } = workloads
+    ? evidenceOf(workloads)
+    : {
+        failures: sides.failures,
+        findings: findingsOfSides(records, { command: 'compare', primary: options.primary }),
+      }
   const obstacle = rttPreventedBy(records, options.primary)
   const timed: StageResult = {
     required: [
@@ -118,14 +131,15 @@ export async function judgeComparison(
     ],
     findings: [
       ...(sides.findings ?? []),
-      ...withReplyFindings(withOneRttFinding(evidence.findings ?? [], records), records),
+      ...(workloads ? [] : uncountedFindings(counted)),
+      ...withReplyFindings(withOneRttFinding(findings, records), records),
       ...noiseFindings(values),
     ],
-    failures: withTrialFailures(evidence.failures, explanation?.trials),
+    failures: withTrialFailures(failures, explanation?.trials),
     // Neither a longer run nor another pattern would help, and the finding has the advice.
     shortfall: obstacle && sides.plan?.stopped === 'unmeasurable' ? UNTIMED : shortfall,
   }
-  const stages = [timed, ...otherStages, { findings: findingsOfTrials(explanation?.trials) }]
+  const stages = [timed, ...ofCounts, { findings: findingsOfTrials(explanation?.trials) }]
   const unboundedMetrics = options.primary.filter((id) => !options.bounded?.includes(id))
   const unusedFloor = sides.isSelf
     ? []
@@ -138,14 +152,23 @@ export async function judgeComparison(
   const measured: Comparison = {
     schemaVersion: 1,
     ...values,
-    changes: [...(values.changes ?? []), ...ofCalls, ...listedChanges(sides, options, explanation)],
+    changes: [
+      ...(values.changes ?? []),
+      ...ofCalls,
+      ...(explanation ? trialChanges(explanation) : []),
+      ...counterChanges(base.side, candidate.side, options),
+      ...(typeof workloads?.updates === 'object'
+        ? countersUnderLoad(workloads.updates, options.margin)
+        : []),
+    ],
     ...(extraRows.length > 0 && { extraRows }),
     ...(tail && { tail }),
     ...(obstacle && { rttPreventedBy: obstacle }),
     ...(rttCause && { rttCause }),
     ...(explanation && !explanation.isMemoryOnly && { isTraced: true }),
-    ...(sides.commits && { commits: sides.commits }),
+    ...((values.cost || workloads) && sides.commits && { commits: sides.commits }),
     ...(sides.isSelf && { isSelf: true }),
+    ...(sides.isStored && { isStored: true }),
     ...earlyAckMark(runs, options.primary),
     ...(invalidRuns && { invalidRuns }),
     warnings: [
@@ -153,71 +176,46 @@ export async function judgeComparison(
       ...withoutSymptoms(values, timed).map((one) =>
         isBesideThePoint(one, obstacle) ? { ...one, advice: null } : one,
       ),
-      ...findingsWithAdvice(stages.flatMap(({ findings = [] }) => findings)),
+      ...findingsWithAdvice(stages.flatMap((stage) => stage.findings ?? [])),
       ...sides.warnings,
       ...unusedFloor,
       ...(explanation?.warnings ?? []),
     ],
   }
-  return { ...decideComparison(withAssumptions(measured, runs), stages), counts }
+  return { values: withAssumptions(measured, runs), stages, counts }
 }
 
-type Judged = {
-  readonly values: Comparison
-  /** That of the timed runs. */
-  readonly evidence: ComparisonEvidence
-  readonly counts: CountedStage | undefined
-  readonly otherStages: readonly StageResult[]
-}
-
-function judgePlain(sides: ComparedSides, options: CompareOptions, trials?: Explanation): Judged {
-  const { base, candidate, counted, failures } = sides
-  const records = { base: recordsOf(base), candidate: recordsOf(candidate) }
-  const counts = counted && countedStage(counted, options.margin)
-  const levelledOff = refutedGrowth(counts?.cost, trials)
-  const seeksLeaks = !!counts || !!trials?.candidate.flat().some(({ memory }) => memory)
+/** `--all` judges its sections, and keeps any regression that a plain comparison would find in the same runs and counts. */
+function judgeMetricsAndCounts(sides: ComparedSides, options: CompareOptions): TimedRows {
+  const { base, candidate, workloads, plan, explanation } = sides
+  const { margin } = options
+  const counted = typeof sides.counted === 'object' ? sides.counted : undefined
+  // A plain comparison counts only among scripted peers.
+  const isPlain = counted && (!workloads || counted.among === 'peers')
+  const counts = isPlain ? countedStage(counted, margin) : undefined
+  const levelledOff = refutedGrowth(counts?.cost, explanation)
+  if (workloads) {
+    const judgedElsewhere = METRIC_CHECKS.map(({ metric }) => metric)
+    const steady = compareSides(base.side, candidate.side, options, { judgedElsewhere })
+    const timed = withSections(steady, workloads, margin)
+    const { values, ...ofCost } = withCostSection(timed, sides.counted, margin)
+    const asPlain = { ...options, ...(plan?.sequential && STEADY_DESIGN) }
+    const plain = compareSides(base.side, candidate.side, asPlain, { levelledOff })
+    return { values, stages: [ofCost, plainRegressions(values, plain, counts)], counts }
+  }
+  const records = recordsOf(sides)
+  const pace = paceFromRtt(records)
+  const seeksLeaks = !!counts || !!explanation?.candidate.flat().some(({ memory }) => memory)
   const values = {
-    ...compareSides(base.side, candidate.side, options, {
-      levelledOff,
-      pace: paceFromRtt(records),
-    }),
+    ...compareSides(base.side, candidate.side, options, { levelledOff, pace }),
     ...(counts && { cost: counts.cost }),
     ...(counted && sides.commits && { bisectFlags: counted.flags }),
     ...idleMark([...records.base, ...records.candidate]),
-    ...(sides.plan && steadyMark(records.base)),
-    ...lowerThanRun(sides.plan?.lastRun, records),
-    ...(sides.plan && !sides.isSelf && { unjudged: unjudgedIn(records.base, seeksLeaks) }),
+    ...(plan && steadyMark(records.base)),
+    ...lowerThanRun(plan?.lastRun, records),
+    ...(plan && !sides.isSelf && { unjudged: unjudgedIn(records.base, seeksLeaks) }),
   }
-  const findings = findingsOfSides(records, { command: 'compare', primary: options.primary })
-  return { values, evidence: { failures, findings }, counts, otherStages: counts ? [counts] : [] }
-}
-
-function judgeAll(
-  { base, candidate, plan }: ComparedSides,
-  { stages, cost }: NonNullable<ComparedSides['all']>,
-  options: CompareOptions,
-  trials?: Explanation,
-): Judged {
-  const { margin } = options
-  const judgedElsewhere = METRIC_CHECKS.map(({ metric }) => metric)
-  const steady = compareSides(base.side, candidate.side, options, { judgedElsewhere })
-  const timed = withSections(steady, stages, margin)
-  const values = cost === undefined ? timed : withCostSection(timed, cost, margin)
-  const counts = plainCounts(cost, margin)
-  const asPlain = { ...options, ...(plan?.sequential && STEADY_DESIGN) }
-  const levelledOff = refutedGrowth(counts?.cost, trials)
-  const plain = compareSides(base.side, candidate.side, asPlain, { levelledOff })
-  const otherStages = [costSectionStage(cost, margin), plainRegressions(values, plain, counts)]
-  return { values, evidence: evidenceOf(stages), counts, otherStages }
-}
-
-function listedChanges(sides: ComparedSides, options: CompareOptions, trials?: Explanation) {
-  const loaded = sides.all?.stages.updates
-  return [
-    ...(trials ? trialChanges(trials) : []),
-    ...counterChanges(sides.base.side, sides.candidate.side, options),
-    ...(typeof loaded === 'object' ? countersUnderLoad(loaded, options.margin) : []),
-  ]
+  return { values, stages: counts ? [counts] : [], counts }
 }
 
 function withoutSymptoms({ warnings, verdict }: Comparison, { shortfall, failures }: StageResult) {
@@ -232,9 +230,9 @@ export async function judgeSides(
   folder: string,
   judgeOptions: JudgeOptions,
 ): Promise<ComparisonReportInput> {
-  const { base, candidate } = sides
-  const { explanation } = judgeOptions
+  const { base, candidate, explanation } = sides
   const comparison = withDecision(await judgeComparison(sides, judgeOptions))
+  const records = recordsOf(sides)
   const histograms = { base: await histogramsOf(base), candidate: await histogramsOf(candidate) }
   const rtts =
     histograms.base.length > 0 && histograms.candidate.length > 0 ? histograms : undefined
@@ -244,17 +242,18 @@ export async function judgeSides(
     comparison,
     sides: { base: base.side, candidate: candidate.side },
     about: { base: aboutOf(base), candidate: aboutOf(candidate) },
-    facts: [...sides.facts, ...factsOf(comparison.options)],
+    facts: sides.rows ? sides.facts : [...sides.facts, ...factsOf(comparison.options)],
     rtts,
     shift: rtts && shiftFunction(rtts.base, rtts.candidate, { seed: judgeOptions.seed }),
-    segments: segmentChanges(recordsOf(base), recordsOf(candidate)),
-    profiles: explanation && profileDiffOf(explanation),
+    segments: segmentChanges(records.base, records.candidate),
+    profiles: sides.picture ?? (explanation && profileDiffOf(explanation)),
     ...changes,
   }
 }
 
-function recordsOf({ stored }: ComparedSide): RunRecord[] {
-  return stored.map(({ record }) => record)
+function recordsOf({ base, candidate }: ComparedSides): Record<SideName, RunRecord[]> {
+  const ofSide = ({ stored }: ComparedSide) => stored.map(({ record }) => record)
+  return { base: ofSide(base), candidate: ofSide(candidate) }
 }
 
 async function compareOptionsFor(
@@ -286,9 +285,9 @@ async function compareOptionsFor(
 }
 
 /** The scenario's usual metrics. For plain samples: p50 and p99, or else the first metric. */
-function primaryOf({ metrics, base, candidate }: ComparedSides): readonly string[] {
-  if (metrics === undefined)
-    return defaultPrimary({ base: recordsOf(base), candidate: recordsOf(candidate) })
+function primaryOf(sides: ComparedSides): readonly string[] {
+  const { metrics } = sides
+  if (metrics === undefined) return defaultPrimary(recordsOf(sides))
   const percentiles = ['p50', 'p99'].filter((id) => metrics.some((metric) => metric.id === id))
   return percentiles.length > 0 ? percentiles : metrics.slice(0, 1).map(({ id }) => id)
 }
@@ -303,14 +302,8 @@ function refuseUnanswerable(
     // The limit on their number is for the metrics that a user names.
     const named = primary === ofSuite ? primary.slice(0, 1) : primary
     const problem = optionsProblem({ margin, primary: named, metrics })
-    if (problem)
-      refuse(
-        problem,
-        `Metrics of these samples: ${firstFew(
-          metrics.map(({ id }) => id),
-          20,
-        )}.`,
-      )
+    const ids = metrics.map(({ id }) => id)
+    if (problem) refuse(problem, `Metrics of these samples: ${firstFew(ids, 20)}.`)
   }
   const isAsMeasured = plan !== undefined && margin >= (plan.criteria?.margin ?? DEFAULT_MARGIN)
   if (!isAsMeasured) refuseBelowNoise(margin, noiseFloor)

@@ -53,7 +53,6 @@ import type { ComparisonResult } from './compare.ts'
 import { bisectFlagsFrom, costOption, costSubjectsFrom } from './cost-options.ts'
 import {
   ALL_BUDGET_MS,
-  criteriaFrom,
   DEFAULT_BLOCKS,
   type LaterStage,
   type Question,
@@ -74,7 +73,7 @@ export const explainOption = toggle(
 
 export const compareOptions = {
   measure: toggle(
-    'Measure both sides now, interleaved. This is the default unless a stored result answers the question.',
+    'Measure both sides now, interleaved. This is the default for two commits. --no-measure judges their stored results instead.',
     { char: 'm', negatable: true },
   ),
   aa: toggle(
@@ -191,7 +190,6 @@ export async function performCompare(
     criteria: { ...criteriaOf(given), bound: boundOf(given, sides, workload, failOn) },
     by: given.by,
     isSerial: given.serial === true,
-    isParticular: Object.keys(given).some(affectsMeasurement),
     repositoryFolder: process.cwd(),
     owner,
     ...(await session.experimentContext()),
@@ -219,11 +217,7 @@ async function withLastRun(
     await rememberBuild('.', given.start, given.build)
   if (given.start !== undefined || given.measure === false || resumed) return given
   const { describeCommands, lastRunFor } = await import('./own-project.ts')
-  const folders = foldersOf(valuesFor(given).out)
-  const mustMeasure = given.measure || given.aa || given.cost
-  const hasFlags = mustMeasure || Object.keys(given).some(affectsMeasurement)
-  const question = { ...folders, ...criteriaFrom(criteriaOf(given)) }
-  const last = await lastRunFor(args, question, hasFlags)
+  const last = await lastRunFor(args)
   if (last === undefined) return given
   const start = last.command
   const hasOtherCluster = ['cost', 'peers', 'hosts', 'launcher'].some((name) => name in given)
@@ -276,10 +270,9 @@ async function timedWorkload(
   if (budget === 0) refuse('--budget must be more than 0', 'Use a time such as 2m.')
   const primary = primaryOf(given) ?? []
   if (peers !== undefined) refuseScriptedMetrics(normalize ? ['bareRtt.p50'] : primary)
-  const isPlain = args[0] !== args[1] && !QUESTION_OPTIONS.some((name) => name in given)
   const question: Question = given.all
     ? { kind: 'all', stages: await laterStages(given), budgetMs: budget ?? ALL_BUDGET_MS }
-    : { kind: isPlain ? 'plain' : 'timed' }
+    : { kind: isPlain(args, given) ? 'plain' : 'timed' }
   const steady = given.all ? withoutUpdates(given) : given
   const runs = await interleavedRuns(valuesFor(steady), steady)
   const baseline = normalize !== undefined || primary.some((id) => needs(id, 'baseline'))
@@ -293,6 +286,12 @@ async function timedWorkload(
     // The untimed trials have no peers, so they would explain other work than was measured.
     explains: values.explain && peers === undefined,
   }
+}
+
+/** Whether the cost is counted first. The same name twice asks for an A/A test of the timings. */
+export function isPlain([base, candidate]: readonly string[], given: GivenOptions): boolean {
+  const isSelf = base !== undefined && base === candidate
+  return !isSelf && !QUESTION_OPTIONS.some((name) => name in given)
 }
 
 const COST_OPTIONS = ['measure', 'blocks', 'budget', 'explain', 'html', 'markdown', 'csv', 'junit']
@@ -393,16 +392,7 @@ function valuesFor(given: GivenOptions): Values<typeof compareOptions> {
   return { ...given, ...withDefaults(compareOptions, given) }
 }
 
-/** Whether an option affects how the runs are measured. This includes every option of a user's scenario. */
-function affectsMeasurement(name: string): boolean {
-  return (
-    ['all', 'blocks', 'budget', 'serial'].includes(name) ||
-    name in methodOptions ||
-    !(name in compareOptions)
-  )
-}
-
-/** Returns the two sides, and whether they are measured always, never or only if they have no recorded runs. */
+/** Returns the two sides, and whether they are measured. */
 export function sidesFrom(
   [base, candidate]: readonly string[],
   { aa, all, cost, resume, measure }: GivenOptions,
@@ -421,7 +411,7 @@ export function sidesFrom(
   // A resumed comparison has its stored base.
   const sides = { base: resume === undefined ? (base ?? 'HEAD') : base, candidate }
   if (measure || all || cost || mustMeasure) return { ...sides, measure: 'always' }
-  return { ...sides, measure: measure === false ? 'never' : 'needed' }
+  return { ...sides, measure: measure === false ? 'never' : 'if-possible' }
 }
 
 async function performSweep(

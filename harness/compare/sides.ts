@@ -1,6 +1,7 @@
 /** The two sides that a comparison judges, from interleaved blocks, recorded runs or plain samples. */
 
 import { join } from 'node:path'
+import type { StageResult } from '../../analysis/compare/judgement/decide-comparison.ts'
 import { runValues } from '../../analysis/compare/judgement/run-values.ts'
 import { spreadOf } from '../../analysis/compare/metrics/compare-metric.ts'
 import { BLOCKS_MIN } from '../../analysis/compare/metrics/judge.ts'
@@ -25,7 +26,6 @@ import {
   circumstancesOf,
   circumstanceText,
   contradictions,
-  type Difference,
   groupComparable,
 } from '../../analysis/metrics/circumstances.ts'
 import { findingsOfCommits, shortList } from '../../analysis/metrics/commit-settings.ts'
@@ -42,10 +42,12 @@ import type {
 } from '../../analysis/records/comparison.ts'
 import type { InvalidRuns } from '../../analysis/records/cpu-delay.ts'
 import { CODE_FILE } from '../../analysis/records/executed.ts'
+import type { Explanation } from '../../analysis/records/explanation.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { Quantity } from '../../analysis/records/quantity.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
-import { describeRevision } from '../building/checkout/revision.ts'
+import type { ProfileDiff } from '../../analysis/stacks/diff-profiles.ts'
+import { describeRevision, type Revision } from '../building/checkout/revision.ts'
 import { UserError } from '../machine/errors.ts'
 import { refuse } from '../machine/option.ts'
 import { SERIAL_ADVICE } from '../measurements/experiment/untimed.ts'
@@ -84,23 +86,56 @@ export type ComparedSides = {
   readonly primary?: readonly string[]
   /** Those among them that need not be shown equivalent. */
   readonly incidental?: readonly string[]
-  /** Only with `--all`. */
-  readonly all?: {
-    readonly stages: Stages
-    /** Undefined in a comparison of an earlier release. */
-    readonly cost: CostStage | undefined
-  }
-  /** The runs that a plain comparison counted first. */
-  readonly counted?: Exclude<CostStage, string>
-  /** With `all` or `counted`: the arguments of `bisect`, if both sides are commits. */
+  /** The timed runs of `--all`. */
+  readonly workloads?: Stages
+  /** The runs that were counted beside the timed ones, or why there are none. */
+  readonly counted?: CostStage | undefined
+  /** The flame graph of a change that was counted just now. */
+  readonly picture?: ProfileDiff | undefined
+  /** What the tracing found. */
+  readonly explanation?: Explanation | undefined
+  /** The result of a question that times nothing: `--cost`, or two builds of one program. */
+  readonly rows?: Rows
+  /** The arguments of `bisect`, if both sides are commits. */
   readonly commits?: readonly string[] | undefined
   readonly plannedBlocks?: number
-  readonly plan?: Pick<
-    MeasuredBlocks,
-    'id' | 'sequential' | 'options' | 'criteria' | 'msPerBlock' | 'stopped' | 'lastRun'
-  >
+  readonly plan?: MeasuredBlocks
   /** Both sides are the same build, as in an A/A test. */
   readonly isSelf: boolean
+  /** This command has measured nothing. */
+  readonly isStored?: true
+}
+
+/** The judged measurements, and what each stage has found beside them. `decideComparison` takes both. */
+export type Rows = { readonly values: Comparison; readonly stages: readonly StageResult[] }
+
+/** Two revisions before their first stage. */
+export function sidesWithoutRuns(revisions: Readonly<Record<SideName, Revision>>): ComparedSides {
+  const emptySide = (revision: Revision): ComparedSide => ({
+    side: { label: describeRevision(revision), runs: [] },
+    about: revision.subject,
+    stored: [],
+  })
+  return {
+    base: emptySide(revisions.base),
+    candidate: emptySide(revisions.candidate),
+    design: 'interleaved',
+    facts: [],
+    warnings: [],
+    commits: bisectableCommits(revisions),
+    isSelf: false,
+  }
+}
+
+type Committed = { readonly commit: { readonly sha: string; readonly dirty: boolean } | null }
+
+export function bisectableCommits(
+  sides: Readonly<Record<SideName, Committed>>,
+): string[] | undefined {
+  const commits = SIDES.map((side) => sides[side].commit).flatMap((commit) =>
+    commit && !commit.dirty ? commit.sha.slice(0, 8) : [],
+  )
+  return commits.length === SIDES.length ? commits : undefined
 }
 
 /** Both sides must have runs, or both samples. */
@@ -249,6 +284,7 @@ export function measuredSides(measured: MeasuredBlocks): ComparedSides {
       ...shortageWarnings(measured),
       ...stopped,
       ...suppliedCode(measured),
+      ...unrunCode(measured),
     ],
     findings: isSelf
       ? []
@@ -276,6 +312,12 @@ function suppliedCode({ executed }: MeasuredBlocks): Finding[] {
   const paths = Object.keys(supplied).filter((path) => CODE_FILE.test(path))
   const message = `a commit that lacks ${shortList(paths)} ran with the working tree's`
   return paths.length > 0 ? [{ code: 'code-supplied', message, advice: null }] : []
+}
+
+function unrunCode({ executed }: MeasuredBlocks): Finding[] {
+  const paths = executed?.candidate?.unrun ?? []
+  const message = `changed, but neither compiled in nor loaded at start-up: ${shortList(paths)}`
+  return paths.length > 0 ? [{ code: 'change-not-run', message, advice: null }] : []
 }
 
 /** One warning per side, because a side that fails usually does so in the same way each time. */
@@ -312,13 +354,17 @@ export function idleMark(runs: readonly RunRecord[]): { readonly isIdle?: true }
 }
 
 /** Any other workload is one that the user has named. */
-export function steadyMark(runs: readonly RunRecord[]): Pick<Comparison, 'steadyMembers'> {
+export function steadyMark(
+  runs: readonly RunRecord[],
+): Pick<Comparison, 'steadyMembers' | 'steadyDurationS'> {
   const [first] = runs
   const isSteady = runs.every(
     ({ config, faults, updates, peers }) =>
       config.scenario === 'steady' && faults.length === 0 && !updates && !peers,
   )
-  return first && isSteady ? { steadyMembers: first.config.nodes } : {}
+  if (first === undefined || !isSteady) return {}
+  const steadyDurationS = Math.max(...runs.map(({ durationS }) => durationS))
+  return { steadyMembers: first.config.nodes, steadyDurationS }
 }
 
 /** Marks a verdict on RTTs of our agent, unless every ping carried trace context and so went through the protocol. */
@@ -327,7 +373,7 @@ export function earlyAckMark(
   primary: readonly string[],
 ): { readonly isAckedEarly?: true } {
   const isAckedEarly = runs.some(acksEarly)
-  return isAckedEarly && judgesRtt(primary) ? { isAckedEarly } : {}
+  return isAckedEarly && primary.some((id) => id.startsWith('rtt.')) ? { isAckedEarly } : {}
 }
 
 /** Adds what the inferred cycles of any run assume, to the comparison and to its rates per cycle. */
@@ -345,10 +391,6 @@ export function ratesAssuming(
   return changes.map((change) =>
     rttAssumptions && change.per === 'cycle' ? { ...change, rttAssumptions } : change,
   )
-}
-
-function judgesRtt(primary: readonly string[]): boolean {
-  return primary.some((id) => id.startsWith('rtt.'))
 }
 
 /** What `--all` would judge, and a measurement like this one does not. */
@@ -432,7 +474,18 @@ export function comparableRuns(
   base: RecordedSide,
   candidate: RecordedSide,
 ): ChosenRuns & { readonly warnings: readonly Finding[] } {
-  const { chosen, differing } = closestRuns(base, candidate)
+  const candidateGroups = groupsOf(candidate)
+  const pairs = groupsOf(base).flatMap((one) =>
+    candidateGroups.map((other) => ({
+      chosen: { base: one.runs, candidate: other.runs },
+      count: Math.min(one.runs.length, other.runs.length),
+      differing: contradictions(one.circumstances, other.circumstances),
+    })),
+  )
+  // The groups whose conditions differ least, and among those the largest.
+  const [best] = pairs.sort((a, b) => a.differing.length - b.differing.length || b.count - a.count)
+  if (best === undefined) throw new Error('cannot compare a side that has no runs')
+  const { chosen, differing } = best
   if (differing.length > 0 && !(base.kind === 'records' && candidate.kind === 'records')) {
     const texts = differing.map(({ key, here, there }) => {
       const [one, other] = [here, there].map((value) => circumstanceText(key, value ?? ''))
@@ -440,7 +493,10 @@ export function comparableRuns(
     })
     throw new UserError(
       `the recorded runs of ${base.label} and ${candidate.label} have different settings: ${texts.join('; ')}`,
-      { suggestion: 'Add --measure to measure both now, or record runs with the same flags.' },
+      {
+        suggestion:
+          'Record runs with the same flags, or measure both now: with --start, and without --no-measure.',
+      },
     )
   }
   return {
@@ -450,28 +506,6 @@ export function comparableRuns(
       ...exclusionWarnings(candidate, chosen.candidate),
     ],
   }
-}
-
-export function haveCommonSettings(base: RecordedSide, candidate: RecordedSide): boolean {
-  return closestRuns(preferValid(base), preferValid(candidate)).differing.length === 0
-}
-
-/** The groups of runs whose conditions differ least, and among those the largest. */
-function closestRuns(
-  base: RecordedSide,
-  candidate: RecordedSide,
-): { readonly chosen: ChosenRuns; readonly differing: readonly Difference[] } {
-  const candidateGroups = groupsOf(candidate)
-  const pairs = groupsOf(base).flatMap((one) =>
-    candidateGroups.map((other) => ({
-      chosen: { base: one.runs, candidate: other.runs },
-      count: Math.min(one.runs.length, other.runs.length),
-      differing: contradictions(one.circumstances, other.circumstances),
-    })),
-  )
-  const [best] = pairs.sort((a, b) => a.differing.length - b.differing.length || b.count - a.count)
-  if (best === undefined) throw new Error('cannot compare a side that has no runs')
-  return best
 }
 
 function groupsOf({ runs }: RecordedSide) {

@@ -31,6 +31,7 @@ import { decisionOf, VERDICT_WORDS } from './comparison-verdict.ts'
 import { metricTable, zerosText } from './metric-table.ts'
 import { remarksOf } from './remarks.ts'
 import { rowTable } from './row-table.ts'
+import { stagesText } from './scope.ts'
 import { bisectCommands, sectionTable } from './section-blocks.ts'
 import { segmentChangeBlocks } from './segment-changes.ts'
 import { seriesBlocks, shownSeries } from './series-table.ts'
@@ -65,7 +66,7 @@ export function storedComparisonDocument(
   const needsSections = verdict === 'regression' || verdict === 'inconclusive'
   return {
     command: 'compare',
-    title: `${comparison.base} → ${comparison.candidate}`,
+    title: titleOf(comparison),
     verdict: {
       ...headlineOf(decision),
       word: decision.label ?? VERDICT_WORDS[verdict],
@@ -114,7 +115,7 @@ export function comparisonDocument(input: ComparisonReportInput, noise = ''): Do
   const isExploratory = (block: Block) => block.kind === 'part' && block.id === 'metrics'
   return {
     ...summary,
-    title: `${base.label} → ${candidate.label}`,
+    title: titleOf({ ...comparison, base: base.label, candidate: candidate.label }),
     about: [`base: ${base.about}`, `candidate: ${candidate.about}`, ...facts],
     blocks: presentOf([
       ...summary.blocks.filter((block) => !isExploratory(block)),
@@ -127,6 +128,12 @@ export function comparisonDocument(input: ComparisonReportInput, noise = ''): Do
       part('detail', 'captures', 'Traces and profiles', [linksOf(captures)]),
     ]),
   }
+}
+
+function titleOf(comparison: Comparison): string {
+  const sides = `${comparison.base} → ${comparison.candidate}`
+  const stages = stagesText(comparison)
+  return stages === '' ? sides : `${sides} · ${stages}`
 }
 
 function opened(detail: Part | undefined): Part | undefined {

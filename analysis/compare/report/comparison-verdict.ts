@@ -1,7 +1,10 @@
 /** The decision of a comparison in words. */
 
+import { leadingCell } from '../../cost/judgement/cost-cells.ts'
+import { cellClause, sameCostClause, stepAfter } from '../../cost/report/cost-text.ts'
 import { asSentence } from '../../documents/document.ts'
 import type { Answer, Comparison, ComparisonDecision, Verdict } from '../../records/comparison.ts'
+import type { CountedStage } from '../judgement/counted-stage.ts'
 import { ANSWERS, type Decided } from '../judgement/decide-comparison.ts'
 import { ruleOnStored } from '../judgement/former-comparison.ts'
 import { statementOf } from './headline.ts'
@@ -29,11 +32,10 @@ export function withDecision(judged: Decided): Comparison {
 }
 
 function worded({ comparison, ruling }: Decided): ComparisonDecision {
-  const { sentence: missing, answer, ...decision } = ruling
-  const { result, details, nextStep } = statementOf(comparison, answer)
+  const { sentence: missing, because: _, ...decision } = ruling
+  const { result, details, nextStep } = statementOf(comparison, ruling)
   return {
     ...decision,
-    answer,
     sentence: decision.mark === 'good' || !nextStep ? result : `${result}; ${nextStep}`,
     // Advice ends with a full stop, and a stored detail does not.
     details: [...details, comparison.rttPreventedBy ? '' : missing]
@@ -41,7 +43,7 @@ function worded({ comparison, ruling }: Decided): ComparisonDecision {
       .map((text) =>
         (startsWithName(text, comparison) ? text : asSentence(text)).replace(/\.$/, ''),
       ),
-    label: VERDICT_WORDS[answer],
+    label: VERDICT_WORDS[ruling.answer],
   }
 }
 
@@ -51,6 +53,18 @@ function startsWithName(text: string, { metrics = [] }: Comparison): boolean {
 }
 
 /** The answer of the timed runs, for the time until the explanation is ready. It has no mark, which that may still change. */
-export function interimText({ comparison, ruling: { answer } }: Decided): string {
-  return `${VERDICT_WORDS[answer]}: ${statementOf(comparison, answer).result}.`
+export function interimText({ comparison, ruling }: Decided): string {
+  return `${VERDICT_WORDS[ruling.answer]}: ${statementOf(comparison, ruling).result}.`
+}
+
+/** The same for the counts, which come before the timed runs. */
+export function countsText({ cost, verdict, changes, findings: [finding] }: CountedStage): string {
+  const leading = leadingCell(cost, verdict)
+  if (verdict === 'regression') {
+    const isNamed = cost.functions.length > 0 && changes.every(({ kind }) => kind !== 'failure')
+    return `Regression: ${finding?.message}${leading && isNamed ? `; ${stepAfter(cost, leading)}` : ''}.`
+  }
+  const clause =
+    leading && verdict === 'improvement' ? cellClause(cost, leading) : sameCostClause(cost)
+  return `So far, ${finding?.message ?? clause}.`
 }

@@ -110,9 +110,9 @@ export async function ignoredProgram(start: string, folder: string): Promise<str
 export function installedProgram(start: string, folder: string): string | undefined {
   const [words = []] = wordsOfCommands(start, folder)
   const [file, ...more] = launchWords(words).filter((word) => word !== 'env')
-  const hasOwnFile = words.some(
-    (word) => isRegular(resolve(folder, word)) && isInside(resolve(folder), resolve(folder, word)),
-  )
+  // A word may be too long for a file's name, which `isRegular` refuses.
+  const paths = words.map((word) => resolve(folder, word)).filter(existsSync)
+  const hasOwnFile = paths.some((path) => isRegular(path) && isInside(resolve(folder), path))
   return more.length > 0 || hasOwnFile || LAUNCHER.test(basename(file ?? '')) ? undefined : file
 }
 

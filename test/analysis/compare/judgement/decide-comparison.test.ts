@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { evidenceOfRuns } from '../../../../analysis/compare/judgement/comparison.ts'
-import { countedStage, needsTracing } from '../../../../analysis/compare/judgement/counted-stage.ts'
+import {
+  countedStage,
+  needsTracing,
+  uncountedFindings,
+} from '../../../../analysis/compare/judgement/counted-stage.ts'
 import {
   decideComparison,
   findingsOfValues,
@@ -12,10 +16,7 @@ import { storedComparisonDocument } from '../../../../analysis/compare/report/co
 import { withDecision } from '../../../../analysis/compare/report/comparison-verdict.ts'
 import { scopeOf } from '../../../../analysis/compare/report/scope.ts'
 import { withCostSection } from '../../../../analysis/compare/sections/cost-section.ts'
-import {
-  plainCounts,
-  plainRegressions,
-} from '../../../../analysis/compare/sections/plain-regressions.ts'
+import { plainRegressions } from '../../../../analysis/compare/sections/plain-regressions.ts'
 import { blamesChangedFunction } from '../../../../analysis/cost/report/cost-text.ts'
 import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
 import { shortForm } from '../../../../analysis/documents/short-form.ts'
@@ -23,7 +24,6 @@ import { parseComparison } from '../../../../analysis/records/comparison.ts'
 import { usableRun } from '../../../../analysis/records/evidence.ts'
 import { plain } from '../../../../harness/cli/terminal/paint.ts'
 import { renderDocument } from '../../../../harness/cli/terminal/render-document.ts'
-import { withCounted } from '../../../../harness/compare/staged-sides.ts'
 import { LAZY, measuredCost } from '../../../support/cost-runs.ts'
 
 /** Eight blocks, in which the candidate's RTT is `factor` times the base's, plus and minus `spread` in turn. */
@@ -199,7 +199,7 @@ test('a changed file that the replay does not load is named, and denies the ✓ 
 })
 
 test('counting that was begun and failed fails the gate', () => {
-  const { findings } = withCounted({ warnings: [] }, 'the agent would take too long')
+  const findings = uncountedFindings('the agent would take too long')
   const stage = { required: [usableRun(1)], findings }
   const { verdict, decision } = withDecision(decideComparison(compared({}), [stage]))
   assert.deepEqual(
@@ -232,8 +232,8 @@ test('interrupted counts keep their first answer, without a tick', () => {
 
 test('--all fails the gate for a count that is within the margin of its section', () => {
   const [counted, timed] = [{ ...costing(1.1), flags: [] }, compared({})]
-  const all = withCostSection(timed, counted, 0.05)
-  const added = plainRegressions(all, timed, plainCounts(counted, 0.05))
+  const all = withCostSection(timed, counted, 0.05).values
+  const added = plainRegressions(all, timed, countedStage(counted, 0.05))
   const { verdict, decision } = withDecision(
     decideComparison(all, [{ required: [usableRun(1)] }, added]),
   )
