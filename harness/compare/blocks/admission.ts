@@ -8,7 +8,7 @@ import { readTreeTimes } from '../../machine/thread-times.ts'
 import { waitFor } from '../../machine/wait.ts'
 import { SIDES } from '../../measurements/side-names.ts'
 import type { StartedMembers } from '../../run/run-options.ts'
-import { blocksAtOnceFor, type Load, ROUND_SIZES } from './capacity.ts'
+import { blocksAtOnceFor, isOverloaded, type Load, ROUND_SIZES } from './capacity.ts'
 import type { Bystander, Pairing } from './round.ts'
 
 type Admission = {
@@ -33,6 +33,7 @@ const BEYOND_FIRST_LOOK = { packetsPerS: 80, startS: 5 }
 const FULL_MACHINE_SHARE = 0.9
 /** A small program is calm at once. One that compiles its code, or is still joining, gets longer to calm down. */
 const WINDOWS_MS = [250, 500, 1000, 1000]
+const STEADY_RATIO = 0.8
 
 type Totals = Record<'atS' | 'cpuS' | 'packets' | 'machineS', number>
 
@@ -48,15 +49,21 @@ export function admitting(
   const clusters: StartedMembers[] = []
   const listening = Promise.withResolvers<readonly StartedMembers[]>()
   const wanted = Math.min(blocksMax, FIRST_LOOK)
-  const isLight = (load: Load): boolean => blocksAtOnceFor(pairing, load) >= wanted
+  // A load that has stopped falling will not allow more, and a few blocks are then better than a wait.
+  const isSettled = (load: Load, before: Load | undefined): boolean => {
+    const isSteady = before !== undefined && load.cores > STEADY_RATIO * before.cores
+    return (
+      blocksAtOnceFor(pairing, load) >= Math.min(wanted, isSteady ? LARGE_CHANGE.blocks : wanted)
+    )
+  }
   let bystanding: Promise<void> | undefined
   const admit = async (): Promise<Admitted> => {
     const first = blocksMax > 1 ? await listening.promise : undefined
-    const load = first && (await watchLoad(first, isLight, signal))
+    const load = first && (await watchLoad(first, isSettled, signal))
     const blocks = load ? Math.min(blocksMax, firstBlocksFor(pairing, load)) : 1
     announce?.(pairing, blocks)
-    const hasRoom = load && blocksAtOnceFor(pairing, load) >= LARGE_CHANGE.blocks
-    if (hasRoom && blocks > 1) bystanding = bystander?.start(pairing)
+    if (load && bystander && blocks > 1 && !isOverloaded(pairing, load, blocks + bystander.blocks))
+      bystanding = bystander.start(pairing)
     return { blocks, isStarved: load !== undefined && isStarved(pairing, load) }
   }
   const admitted = admit()
@@ -93,10 +100,10 @@ function firstBlocksFor(pairing: Pairing, load: StartLoad): number {
   return Math.max(blocks, Math.min(2, blocksAtOnceFor(pairing, { ...load, cores: 0 })))
 }
 
-/** Returns the load of the first window that `isLight` accepts, or else of the last. Undefined if a member has exited. */
+/** Returns the load of the first window that `isSettled` accepts, or else of the last. Undefined if a member has exited. */
 async function watchLoad(
   clusters: readonly StartedMembers[],
-  isLight: (load: Load) => boolean,
+  isSettled: (load: Load, before: Load | undefined) => boolean,
   signal: AbortSignal,
 ): Promise<StartLoad | undefined> {
   let before = await readTotals(clusters)
@@ -109,6 +116,7 @@ async function watchLoad(
     if (!before || !after || clusters.some((one) => one.brokenBy) || signal.aborted)
       return undefined
     const windowS = after.atS - before.atS
+    const earlier = load
     load = {
       cores: Math.max(0, after.cpuS - before.cpuS) / windowS,
       bytes: readTreeRssBytes(pids),
@@ -116,7 +124,7 @@ async function watchLoad(
       startCpuS,
       machineShare: (after.machineS - before.machineS) / windowS / availableParallelism(),
     }
-    if (isLight(load)) break
+    if (isSettled(load, earlier)) break
     before = after
   }
   return load

@@ -1,11 +1,13 @@
 /** How many blocks the machine can measure at once, without changing their timings. */
 import { availableParallelism } from 'node:os'
 import { mean } from 'simple-statistics'
+import { BLOCKS_MIN } from '../../../analysis/compare/metrics/judge.ts'
 import { FIRST_LOOK, LARGE_CHANGE } from '../../../analysis/compare/metrics/sequential.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { readAvailableBytes } from '../../machine/memory/limits.ts'
 import { startsSlowly } from '../../measurements/block-run-options.ts'
 import { SIDES } from '../../measurements/side-names.ts'
+import type { BlockSet } from './block-set.ts'
 import type { Sides } from './block-trials.ts'
 
 /** What the two clusters of one block use together. */
@@ -18,8 +20,8 @@ export type Load = {
 
 /** The share of all cores that timed clusters may use. A probe then finds two idle cores in over half of the cases, so its median stands. */
 const CPU_SHARE_MAX = 0.25
-/** The blocks that decide a large change may use more, because two rounds would double the wait for it. */
-const CPU_SHARE_FOR_FOUR = 0.375
+/** The blocks that the first verdict needs may use more, because two rounds would double the wait for it. */
+const CPU_SHARE_FOR_VERDICT = 0.375
 /**
  * Shielded members do not wait for background threads or the harness, so a few blocks may use more. With eight such blocks, the
  * clusters that have formed leave too little CPU for starting the others. A library's collector keeps its priority, so that four
@@ -32,16 +34,21 @@ const MEMORY_SHARE_MAX = 0.5
 const HARNESS_MAX = { members: 128, packetsPerS: 3000 }
 /** Each divides the next, so that rounds end at the looks. */
 export const ROUND_SIZES = [2 * FIRST_LOOK, FIRST_LOOK, 4, 2, 1] as const
+/** Where every round has a look, these sizes reach the first one exactly. */
+const SIZES_WITH_BOUND = [BLOCKS_MIN, BLOCKS_MIN / 2]
+
+type Planned = Sides & { readonly set: Pick<BlockSet, 'criteria'> }
 
 /** Idle members mostly sleep, so many blocks can measure in the same time. Each has its own processes, and so remains one observation. */
-export function blocksAtOnceFor(sides: Sides, load: Load): number {
+export function blocksAtOnceFor(sides: Planned, load: Load): number {
   const byMembers = HARNESS_MAX.members / (SIDES.length * sides.runOptions.nodes)
   const most = Math.min(
     blocksCarried(sides, load),
     byMembers,
     HARNESS_MAX.packetsPerS / load.packetsPerS,
   )
-  return ROUND_SIZES.find((count) => count <= most) ?? 1
+  const sizes = [...ROUND_SIZES, ...(sides.set.criteria?.bound ? SIZES_WITH_BOUND : [])]
+  return Math.max(1, ...sizes.filter((count) => count <= most))
 }
 
 /** Whether so many blocks with this load take CPU time from each other. */
@@ -55,7 +62,8 @@ export function isOverloaded(
 }
 
 /** The blocks for which there is CPU time and memory. */
-function blocksCarried({ builds, runOptions }: Sides, load: Load): number {
+function blocksCarried({ builds, runOptions, set }: Planned, load: Load): number {
+  const forVerdict = set.criteria?.bound ? BLOCKS_MIN : LARGE_CHANGE.blocks
   const blocksWithin = (share: number): number => (share * availableParallelism()) / load.cores
   const withShield = Math.min(
     ...Object.values(builds).map(shieldedBlocksMax),
@@ -64,7 +72,7 @@ function blocksCarried({ builds, runOptions }: Sides, load: Load): number {
   return Math.min(
     Math.max(
       blocksWithin(CPU_SHARE_MAX),
-      Math.min(LARGE_CHANGE.blocks, blocksWithin(CPU_SHARE_FOR_FOUR)),
+      Math.min(forVerdict, blocksWithin(CPU_SHARE_FOR_VERDICT)),
       runOptions.shield ? withShield : 0,
     ),
     (MEMORY_SHARE_MAX * readAvailableBytes()) / load.bytes,

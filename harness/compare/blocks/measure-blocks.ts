@@ -60,7 +60,8 @@ export async function measureBlocks(plan: Plan, built: BuiltSides, turn: Turn): 
   const draft = await openPairing(plan, built, turn)
   const { set } = draft
   const startedAtMs = performance.now()
-  const fitting = draft.runOptions.isSized && sizing && { sizing, metrics: criteria.primary ?? [] }
+  const fitting = draft.runOptions.isSized &&
+    sizing && { sizing, metrics: criteria.primary ?? [], isShort: isShort(set) }
   const { sequential } = set
   const isTimeLimited = sequential !== undefined && stageOf(plan, turn) === undefined
   const announce = (sides: Pairing, atOnce: number): void =>

@@ -35,6 +35,8 @@ export type Pairing = Sides & {
 
 /** Clusters of a later stage, which start with the first round if there is room for them. */
 export interface Bystander {
+  /** They use as much CPU time as so many blocks. */
+  readonly blocks: number
   /** Resolves when their members listen. */
   start(pairing: Pairing): Promise<void>
   dismiss(): Promise<void>

@@ -29,6 +29,7 @@ const WARMUP_MS = 1000
 const DURATION_MS = { min: 5000, usual: 10_000 }
 /** A run's count of samples varies by a few percent. A metric that the user named must never be missing. */
 const SAMPLES_SPARE = { forP99: 1.05, forNamed: 1.25 }
+const SAMPLES_FOR_P99 = SAMPLES_SPARE.forP99 * samplesFor('rtt.p99')
 /** The error of a run's median is then about as large as the scatter between starts, which only fresh clusters reduce. */
 const SAMPLES_FOR_MEDIAN = 100
 /** The two processes of the background traffic use a tenth of a core, which must stay within a quarter of a CPU quota. */
@@ -40,6 +41,8 @@ export type Fitting = {
   readonly metrics: readonly string[]
   /** Nothing but the median RTT will be judged. */
   readonly ignoresTail?: boolean
+  /** A round ends as soon as it has a p99, unless a row looks worse. */
+  readonly isShort?: boolean
 }
 
 /** What `chooseSurroundings` and the first round choose, besides the options of `Sizing`. */
@@ -104,7 +107,7 @@ export function withFirstDuration({ builds, runOptions }: Sides, sizing: Sizing)
   const isRateKnown = sides.every(takesProbeInterval) && !updates && !peers
   if (!sizing.includes('durationMs') || !isRateKnown) return runOptions
   const intervalMs = Math.max(...sides.map((side) => side.protocol.probeIntervalMs))
-  const neededMs = (SAMPLES_SPARE.forP99 * samplesFor('rtt.p99') * intervalMs) / nodes
+  const neededMs = (SAMPLES_FOR_P99 * intervalMs) / nodes
   const durationMs = clamp(1000 * Math.ceil(neededMs / 1000), {
     min: DURATION_MS.min,
     max: DURATION_MS.usual,
@@ -121,19 +124,21 @@ export type TimingState = 'undecided' | 'suspect' | 'median' | 'fixed-count'
 /** Undefined if the length is fixed. Under load it is, and a look would make agents deliver the telemetry that they have put off. */
 export function goalOf(
   { durationMs, updates, peers, defersTelemetry }: BlockRunOptions,
-  { sizing, metrics, ignoresTail }: Fitting,
+  { sizing, metrics, ignoresTail, isShort }: Fitting,
   state: TimingState,
 ): WindowGoal | undefined {
   const hasOwnLength = !sizing.includes('durationMs') || updates || peers
   if (hasOwnLength || (defersTelemetry && !asksForTail(metrics))) return undefined
   const isAboutMedian = metrics.every((id) => id === 'rtt.p50')
-  const isShort = isAboutMedian && (state === 'median' || ignoresTail)
+  const isForMedian = isAboutMedian && (state === 'median' || ignoresTail)
+  const forTail = isShort && state === 'undecided' ? SAMPLES_FOR_P99 : Number.POSITIVE_INFINITY
   return {
     usualMs: durationMs,
     samplesNeeded: asksForTail(metrics)
       ? SAMPLES_SPARE.forNamed * Math.max(...metrics.map(samplesFor))
       : 0,
-    samplesEnough: isShort ? SAMPLES_FOR_MEDIAN : Number.POSITIVE_INFINITY,
+    samplesEnough: isForMedian ? SAMPLES_FOR_MEDIAN : forTail,
+    leastMs: isForMedian ? 0 : DURATION_MS.min,
     leavesEarly: isAboutMedian && state === 'undecided',
   }
 }

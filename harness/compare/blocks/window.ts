@@ -15,8 +15,9 @@ export type WindowGoal = {
   readonly usualMs: number
   /** The samples that each run needs for a high percentile that the user named. */
   readonly samplesNeeded: number
-  /** With this many samples of each run, the window ends before its usual length. */
+  /** With this many samples of each run, the window ends before its usual length, but not before `leastMs`. */
   readonly samplesEnough: number
+  readonly leastMs: number
   readonly leavesEarly: boolean
 }
 
@@ -45,7 +46,7 @@ const FOR_RECOGNITION_MS = 30_000
 const LACKING_SHARE_MAX = 1 / 8
 
 export function nextStep(goal: WindowGoal, sighting: Sighting): NextStep {
-  const { usualMs, samplesNeeded, samplesEnough, leavesEarly } = goal
+  const { usualMs, samplesNeeded, samplesEnough, leastMs, leavesEarly } = goal
   const { elapsedMs, runs, logRatios } = sighting
   const samples = runs.map((run) => run.samples)
   const fewest = Math.min(...samples)
@@ -56,7 +57,7 @@ export function nextStep(goal: WindowGoal, sighting: Sighting): NextStep {
   const mayBeLarge =
     leavesEarly && logRatios.length > 0 && Math.abs(mean([...logRatios])) > LARGE_CHANGE.bound
   if (fewest >= SAMPLES_TO_PLAN && fewest >= samplesNeeded) {
-    const endMs = Math.min(usualMs, (elapsedMs * samplesEnough) / fewest)
+    const endMs = Math.min(usualMs, Math.max(leastMs, (elapsedMs * samplesEnough) / fewest))
     return mayBeLarge && lookMs < endMs
       ? { atMs: lookMs, isEnd: false }
       : { atMs: endMs, isEnd: true }

@@ -56,7 +56,7 @@ export type Readings = {
 
 export const REPEAT_ADVICE = 'To repeat the untimed trials, resume the measurement with --resume.'
 /** Each tool watches this many probe cycles of a side, within these times. */
-const WATCH = { cycles: 320, ms: { min: 3000, max: 7000 } }
+const WATCH = { cycles: 320, ms: { min: 3000, max: 7000 }, unchangedMs: { min: 2000, max: 3000 } }
 /** A profiler has stopped sampling this long after it was told to. */
 const PROFILER_STOP_MS = 300
 
@@ -66,7 +66,10 @@ export async function readClusters(
 ): Promise<Readings> {
   const { tail, delayS, isUnchanged, isWork, isYoung, probesPerS, signal } = session
   const members = clusters.flatMap((cluster) => cluster.members)
-  const usualMs = isUnchanged ? WATCH.ms.min : clamp((1000 * WATCH.cycles) / probesPerS, WATCH.ms)
+  const usualMs = clamp(
+    (1000 * WATCH.cycles) / probesPerS,
+    isUnchanged ? WATCH.unchangedMs : WATCH.ms,
+  )
   const tripsMs = delayS ? typicalProbesMs(delayS, probesPerS, isWork) : undefined
   const count = async (): Promise<Reading> => {
     const durationMs = Math.min(usualMs, tripsMs ?? usualMs)
@@ -90,7 +93,7 @@ export async function readClusters(
     sampleWork(session, clusters, tripsMs ?? usualMs, onSampled)
   let calls: Promise<Reading>
   let work: Promise<Readings>
-  if (isYoung && members.some(({ pid }) => ['node', 'jvm'].includes(runtimeOf(pid)))) {
+  if (isYoung && hasJit(clusters)) {
     // The compiler has this time to finish before the profile.
     calls = count()
     work = calls.then(() => sample())
@@ -103,6 +106,11 @@ export async function readClusters(
   await Promise.allSettled([calls, work])
   const { tools, probes } = await work
   return { tools: [await calls, ...tools], probes }
+}
+
+export function hasJit(clusters: readonly HeldCluster[]): boolean {
+  const members = clusters.flatMap((cluster) => cluster.members)
+  return members.some(({ pid }) => ['node', 'jvm'].includes(runtimeOf(pid)))
 }
 
 /** The functions, instructions and messages of the same members, none of which needs to stop them. */

@@ -19,7 +19,7 @@ import type { BlockTrial, Sides } from '../blocks/block-trials.ts'
 import { heldCluster } from './held-cluster.ts'
 import { StackTable } from './instruments.ts'
 import { MemoryWatch } from './memory-watch.ts'
-import { notComparedWarning, type Question, readClusters } from './read-clusters.ts'
+import { hasJit, notComparedWarning, type Question, readClusters } from './read-clusters.ts'
 
 /** A cluster from the opening of its window. */
 type Lent = {
@@ -177,7 +177,9 @@ export class Tracing implements Disposable {
       signal,
     }
     const { tools, probes } = await readClusters(session, clusters)
-    const watches = isGo || question.tail ? [] : used.map(({ memory }) => memory)
+    // Work that doubles the RTT makes garbage too, and it takes many seconds to tell that from a leak.
+    const isGarbage = hasJit(clusters) && isDoubled(used, question.delayS)
+    const watches = isGo || isGarbage || question.tail ? [] : used.map(({ memory }) => memory)
     await MemoryWatch.settle(watches, signal)
     signal.throwIfAborted()
     const broken = used.filter(({ window }) => window.members.conduct().exits?.length)
@@ -200,6 +202,10 @@ function inWholeBlocks(group: readonly Lent[]): readonly Lent[] {
   const ordered = group.toSorted((one, other) => one.trial.block - other.trial.block)
   const blocks = [...Map.groupBy(ordered, ({ trial }) => trial.block).values()]
   return blocks.filter(({ length }) => length === SIDES.length).flat()
+}
+
+function isDoubled(clusters: readonly Lent[], delayS = 0): boolean {
+  return clusters.some(({ window }) => delayS >= (window.glimpse().medianS ?? Infinity))
 }
 
 /** Whether the candidate's further CPU use accounts for the delay. */

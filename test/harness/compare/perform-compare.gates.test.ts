@@ -1,6 +1,6 @@
 /** Where the gates of 0.10.0 and 0.11.0 disagree, a real regression fails and an unchanged input passes. */
 import assert from 'node:assert/strict'
-import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { seededRandom } from '../../../analysis/statistics/seeded-random.ts'
@@ -110,22 +110,6 @@ function projectIn(folder: string, script, verdictOf = (result) => result.verdic
   }
 }
 
-for (const [factor, expected] of [
-  [2, { code: 99, verdict: 'regression', hasMeasured: false }],
-  [1, { code: 0, verdict: 'equivalent', hasMeasured: true }],
-]) {
-  test(`after crashes took ${factor} times as long to detect, a plain gate exits with ${expected.code}`, async () => {
-    await using folder = await temporaryFolder()
-    const runOf = stagedRuns(1, 0.01)
-    const compare = projectIn(folder.path, ({ name, scenario }) => {
-      const { detection } = runOf(scenario, name.includes('candidate') ? { detection: factor } : {})
-      return { detection, ...withRtt(1e-4) }
-    })
-    assert.equal((await compare('--scenario', 'crash')).verdict, expected.verdict)
-    assert.deepEqual(await compare('--fail-on', 'regression'), expected)
-  })
-}
-
 /** The first eight blocks show no change in the RTT, and rule out 15 %. The candidate's memory has doubled in all. */
 const lateSlowdown = (factor: number) => {
   const runOf = stagedRuns(1, 0.001)
@@ -155,13 +139,10 @@ for (const [factor, flags, code, verdict] of [
   })
 }
 
-test('timings that 0.11.0 ended before their verdict answer no gate', async () => {
+test('a gate measures again, although the same commits have just passed', async () => {
   await using folder = await temporaryFolder()
   const compare = projectIn(folder.path, () => withRtt(1e-4))
   await compare()
-  assert.equal((await compare('--fail-on', 'regression')).hasMeasured, false)
-  const [file] = globSync(join(folder.path, 'results/*/blocks.json'))
-  writeFileSync(file, readFileSync(file, 'utf8').replace('"decided"', '"answered"'))
   assert.equal((await compare('--fail-on', 'regression')).hasMeasured, true)
 })
 

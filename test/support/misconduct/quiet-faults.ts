@@ -24,7 +24,7 @@ const CELLS: Readonly<Record<string, string>> = {
   'simulate --sweep':         '.        !0       .        .',
   compare:                    '✗99      ✗99      ✗99      ✗99',
   'compare --peers':          '✗99      ✗99      .        .',
-  'compare --explain':        '✗99      !1       .        .',
+  'compare --explain':        '!1       !1       .        .',
   'compare --all':            '✗99      ✗99      ✗99      ✗99',
   'compare --cost':           '✗99      !1       .        .',
   'compare --cost --peers':   '✗99      !1       .        .',

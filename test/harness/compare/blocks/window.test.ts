@@ -2,7 +2,13 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { nextStep } from '../../../../harness/compare/blocks/window.ts'
 
-const GOAL = { usualMs: 10_000, samplesNeeded: 0, samplesEnough: Infinity, leavesEarly: true }
+const GOAL = {
+  usualMs: 10_000,
+  samplesNeeded: 0,
+  samplesEnough: Infinity,
+  leastMs: 0,
+  leavesEarly: true,
+}
 const scattered = (ratio: number, count = 8) =>
   Array.from({ length: count }, (_, at) => Math.log(ratio) + (at % 2 ? 0.02 : -0.02))
 
@@ -47,6 +53,7 @@ for (const [name, scene, expected] of [
   ],
   ['waits for a median before it ends early', { rate: 1, ratios: scattered(2) }, [7, 3]],
   ['ends with enough samples', { rate: 25, goal: { samplesEnough: 100 } }, [4, 1]],
+  ['has its least length', { rate: 200, goal: { samplesEnough: 400, leastMs: 5000 } }, [5, 1]],
   ['lasts until rare probes give a median', { rate: 0.4 }, [25, 6]],
   [
     'lasts until a named percentile has its samples',
