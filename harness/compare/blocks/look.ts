@@ -10,6 +10,7 @@ import { caveatsOf } from '../../../analysis/compare/report/caveats.ts'
 import { mayHideRise } from '../../../analysis/compare/tail/judge-tail.ts'
 import { type PairedRuns, tailPairs } from '../../../analysis/compare/tail/slow-shares.ts'
 import type { FailureCounts } from '../../../analysis/judgement/failures/failed-runs.ts'
+import { isMostlySpoiled } from '../../../analysis/judgement/findings/assess-sides.ts'
 import { heldExchange } from '../../../analysis/judgement/findings/held-exchange.ts'
 import { worstOf } from '../../../analysis/judgement/rule.ts'
 import type { Comparison, MetricComparison, Verdict } from '../../../analysis/records/comparison.ts'
@@ -29,6 +30,8 @@ export type Look = {
   readonly suspectsMoreThanMedian: boolean
   /** A metric that must be shown no worse may have changed, in either direction. */
   readonly hasHint: boolean
+  /** Each of those metrics is within its bound. */
+  readonly isNotWorse: boolean
   /** Nothing but the width of an interval stands in the way of a ✓. */
   readonly mayPass: boolean
 }
@@ -52,7 +55,11 @@ export function lookAt({ comparison: timings, ruling }: Decided, runs: PairedRun
   const hints = timings.metrics.filter((one) => one.role === 'primary' && hintsAtRegression(one))
   const isTailOpen = !isWorse && mayHideRise(tailPairs(runs))
   const hasExtraSuspect = isTailOpen || extraRows.some(looksWorse)
-  const decisive = decisiveIn(timings)
+  // More blocks will not decide a metric that swimbench failed to measure in most runs of a side.
+  const decisive = timings.metrics.filter(
+    (one) =>
+      countsForVerdict(one, options) && one.change !== null && !isMostlySpoiled(runs, one.metric),
+  )
   const needsEquivalence = ({ metric }: MetricComparison): boolean =>
     !options.bounded?.includes(metric)
   const hasHint = options.bound && decisive.filter(needsEquivalence).some(hintsAtChange)
@@ -61,6 +68,7 @@ export function lookAt({ comparison: timings, ruling }: Decided, runs: PairedRun
     timings,
     verdict: worstOf(decisive.map(({ verdict }) => verdict)) ?? 'inconclusive',
     hasHint: hasHint === true,
+    isNotWorse: decisive.length > 0 && decisive.every(isNotWorse),
     mayPass: ruling.mark === 'good' || (isOpen && caveatsOf(timings).length === 0),
     hasBrokenExchange: exchange === 'fewer' || exchange === 'other',
     hasRegression,
@@ -72,15 +80,9 @@ export function lookAt({ comparison: timings, ruling }: Decided, runs: PairedRun
   }
 }
 
-/** More blocks will not decide a metric that swimbench failed to measure. */
-function decisiveIn({ metrics, options }: Comparison): MetricComparison[] {
-  return metrics.filter((one) => countsForVerdict(one, options) && one.change !== null)
-}
-
 /** Whether no primary metric is worse by its bound, although it may be open whether one is better. */
-export function rulesOutWorse({ timings, hasSuspicion, hasHint }: Look): boolean {
-  const decisive = decisiveIn(timings)
-  return !hasSuspicion && !hasHint && decisive.length > 0 && decisive.every(isNotWorse)
+export function rulesOutWorse({ isNotWorse, hasSuspicion, hasHint }: Look): boolean {
+  return isNotWorse && !hasSuspicion && !hasHint
 }
 
 /** Whether a primary metric that is still open is nearer to a gain by its margin than to no change. */

@@ -4,7 +4,6 @@ import { PRESETS } from '../../../agent/protocol/presets.ts'
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import { nodeIndex } from '../../cluster/processes/tool-launch.ts'
 import { runCommand } from '../../machine/command.ts'
-import { readCommandLine } from '../../machine/process-info.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { sampleCommand } from '../../subjects/sample-command.ts'
 
@@ -14,11 +13,6 @@ const FOLDER_OPTION = '--perf-basic-prof-path'
 
 /** By the command that starts Node. */
 const knowsFolderOption = new Map<string, Promise<boolean>>()
-
-/** Whether this is a Node.js process that was started for perf. One behind a script gets no options. */
-export function hasNodeOptions(pid: number): boolean {
-  return readCommandLine(pid).includes(NAMES_OPTIONS[0])
-}
 
 /** Empty for a Node that can write its map only to /tmp, where it aborts if the name is taken or it may not write. */
 export async function nodeOptionsForPerf(
