@@ -115,6 +115,13 @@ for (const [name, load, blocks, options = {}, build = FIXED_INTERVAL] of [
   ['of a busy, shielded program of the user', using(0.2), 1, { shield: true }],
 ]) {
   test(`a round has ${blocks} blocks ${name}`, () => {
-    assert.equal(blocksAtOnceFor(sidesOf(build, options), { ...LIGHT, ...load }), blocks)
+    const sides = { ...sidesOf(build, options), set: {} }
+    assert.equal(blocksAtOnceFor(sides, { ...LIGHT, ...load }), blocks)
   })
 }
+
+test('with a bound, one or two rounds have the six blocks of a verdict where those fit', () => {
+  const sides = { ...sidesOf(FIXED_INTERVAL, {}), set: { criteria: { bound: 0.1 } } }
+  const blocksAt = (share) => blocksAtOnceFor(sides, { ...LIGHT, ...using(share) })
+  assert.deepEqual([0.02, 0.06, 0.09, 0.12].map(blocksAt), [8, 6, 4, 3])
+})
