@@ -62,8 +62,9 @@ export function admitting(
     const load = first && (await watchLoad(first, isSettled, signal))
     const blocks = load ? Math.min(blocksMax, firstBlocksFor(pairing, load)) : 1
     announce?.(pairing, blocks)
-    if (load && bystander && blocks > 1 && !isOverloaded(pairing, load, blocks + bystander.blocks))
-      bystanding = bystander.start(pairing)
+    // A second block may start without room for it, but a third does not.
+    const hasRoom = blocks > 2 || (load && !isOverloaded(pairing, load, 2 * blocks))
+    if (blocks > 1 && hasRoom) bystanding = bystander?.start(pairing)
     return { blocks, isStarved: load !== undefined && isStarved(pairing, load) }
   }
   const admitted = admit()

@@ -33,10 +33,8 @@ export type Pairing = Sides & {
   readonly id: string
 }
 
-/** Clusters of a later stage, which start with the first round if there is room for them. */
+/** Two blocks of a later stage, which start with the first round if there is room for them. */
 export interface Bystander {
-  /** They use as much CPU time as so many blocks. */
-  readonly blocks: number
   /** Resolves when their members listen. */
   start(pairing: Pairing): Promise<void>
   dismiss(): Promise<void>

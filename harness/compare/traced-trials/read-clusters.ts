@@ -35,6 +35,8 @@ export type Question = {
 export type Session = Question & {
   /** The members' CPU use rose by about `delayS`, so that is no wait. */
   readonly isWork: boolean
+  /** `delayS` is as long as the base's RTT. */
+  readonly isDoubled: boolean
   /** A JIT compiler may still be busy. */
   readonly isYoung: boolean
   readonly programs: readonly MeasuredProgram[]
@@ -55,8 +57,13 @@ export type Readings = {
 }
 
 export const REPEAT_ADVICE = 'To repeat the untimed trials, resume the measurement with --resume.'
-/** Each tool watches this many probe cycles of a side, within these times. */
-const WATCH = { cycles: 320, ms: { min: 3000, max: 7000 }, unchangedMs: { min: 2000, max: 3000 } }
+/** A tool watches this many probe cycles of a side, within these times. Counts need fewer beside a doubled RTT, which they only explain. */
+const WATCH = {
+  profile: { cycles: 320, ms: { min: 3000, max: 7000 } },
+  counts: { cycles: 320, ms: { min: 2000, max: 7000 } },
+  unchanged: { cycles: 320, ms: { min: 2000, max: 3000 } },
+  doubled: { cycles: 80, ms: { min: 500, max: 3000 } },
+}
 /** A profiler has stopped sampling this long after it was told to. */
 const PROFILER_STOP_MS = 300
 
@@ -64,22 +71,21 @@ export async function readClusters(
   session: Session,
   clusters: readonly HeldCluster[],
 ): Promise<Readings> {
-  const { tail, delayS, isUnchanged, isWork, isYoung, probesPerS, signal } = session
+  const { tail, delayS, isUnchanged, isWork, isDoubled, isYoung, probesPerS, signal } = session
   const members = clusters.flatMap((cluster) => cluster.members)
-  const usualMs = clamp(
-    (1000 * WATCH.cycles) / probesPerS,
-    isUnchanged ? WATCH.unchangedMs : WATCH.ms,
-  )
+  const msFor = ({ cycles, ms }: typeof WATCH.counts): number =>
+    clamp((1000 * cycles) / probesPerS, ms)
   const tripsMs = delayS ? typicalProbesMs(delayS, probesPerS, isWork) : undefined
+  const ofCounts = isUnchanged ? WATCH.unchanged : isDoubled ? WATCH.doubled : WATCH.counts
+  const durationMs = Math.min(msFor(ofCounts), tripsMs ?? Infinity)
   const count = async (): Promise<Reading> => {
-    const durationMs = Math.min(usualMs, tripsMs ?? usualMs)
     const reading = countSyscalls({ members, durationMs, signal })
     const calls = await readOrWarn(session, 'system calls', reading)
     await Promise.all(clusters.map((cluster) => cluster.settle(signal)))
     return calls
   }
   if (isUnchanged) {
-    const messages = clusters.map((cluster) => countMessages(cluster, usualMs, signal))
+    const messages = clusters.map((cluster) => countMessages(cluster, durationMs, signal))
     return { tools: await allEnded([count(), ...messages]) }
   }
   if (tail !== undefined) {
@@ -90,7 +96,7 @@ export async function readClusters(
     return { tools, probes }
   }
   const sample = (onSampled?: () => void): Promise<Readings> =>
-    sampleWork(session, clusters, tripsMs ?? usualMs, onSampled)
+    sampleWork(session, clusters, tripsMs ?? msFor(WATCH.profile), onSampled)
   let calls: Promise<Reading>
   let work: Promise<Readings>
   if (isYoung && hasJit(clusters)) {

@@ -167,6 +167,7 @@ export class Tracing implements Disposable {
     const session = {
       ...question,
       isWork: isWork(used, question.delayS),
+      isDoubled: isDoubled(used, question.delayS),
       isYoung: used.some(({ openedAtMs }) => performance.now() - openedAtMs < YOUNG_MS),
       programs: SIDES.map((side) => this.#sides.builds[side].program),
       table: this.#table,
@@ -178,7 +179,7 @@ export class Tracing implements Disposable {
     }
     const { tools, probes } = await readClusters(session, clusters)
     // Work that doubles the RTT makes garbage too, and it takes many seconds to tell that from a leak.
-    const isGarbage = hasJit(clusters) && isDoubled(used, question.delayS)
+    const isGarbage = hasJit(clusters) && session.isDoubled
     const watches = isGo || isGarbage || question.tail ? [] : used.map(({ memory }) => memory)
     await MemoryWatch.settle(watches, signal)
     signal.throwIfAborted()
