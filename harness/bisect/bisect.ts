@@ -154,7 +154,7 @@ async function explainCulprit(
     { folder, builds, runOptions, set: bisection, tail },
     { ...request, isSerial },
   )
-  if (explanation === undefined) return
+  if (explanation === undefined || request.signal.aborted) return
   Object.assign(bisection, {
     ...(tail && { tail: withCause(tail, explanation) }),
     changes: ratesAssuming(trialChanges(explanation), bisection.rttAssumptions),

@@ -42,8 +42,7 @@ export const trace: Stage = {
   async measure(plan, sides) {
     const request = await traceRequest(plan, sides)
     if (request === undefined) return undefined
-    const earlier = await storedExplanation(plan.folder)
-    return { explanation: (await explainSides(request, plan)) ?? earlier }
+    return { explanation: await explainSides(request, plan) }
   },
   read: async ({ folder }) => ({ explanation: await storedExplanation(folder) }),
 }

@@ -70,11 +70,13 @@ function tooFewRuns({ base, candidate, metrics, options }: ComparisonInput): Fin
     ? pairUp(base.runs, candidate.runs).pairs.length
     : Math.min(base.runs.length, candidate.runs.length)
   const needed = runsNeeded(metrics[0])
+  const blockS = options.bound?.blockS
+  const more = blockS ? `--budget ${Math.ceil((2 * needed * blockS) / 60)}m` : '--blocks 10'
   return when(
     count < needed && !metrics.some(({ role, verdict }) => role === 'primary' && isChange(verdict)),
     'too-few-runs',
     `${isPaired ? plural(count, 'block') : `${plural(count, 'run')} on the smaller side`}: a verdict needs at least ${needed}`,
-    metrics[0]?.series ? 'Measure more runs.' : 'Measure more: --blocks 10.',
+    metrics[0]?.series ? 'Measure more runs.' : `Measure more: ${more}.`,
   )
 }
 

@@ -47,8 +47,10 @@ export function scopeOf(comparison: Comparison): string[] {
 export function workloadText(comparison: Comparison): string {
   const { steadyMembers, steadyDurationS, reason, failures } = comparison
   if (steadyMembers === undefined || reason !== undefined || failures) return ''
-  const duration = steadyDurationS ? ` for ${Math.max(1, Math.round(steadyDurationS))} s` : ''
-  return `Timed${duration} in healthy clusters of ${plural(steadyMembers, 'member')}, with no faults and no added load.`
+  const duration = steadyDurationS
+    ? ` for ${Math.max(1, Math.round(steadyDurationS))} s per run`
+    : ''
+  return `Timed${duration} in healthy clusters of ${plural(steadyMembers, 'member')}, with no faults or added load.`
 }
 
 /** Why a reader who remembers the RTT of `run` finds a lower one here. Empty if they do not. */

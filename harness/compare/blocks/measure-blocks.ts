@@ -101,7 +101,7 @@ export async function measureBlocks(plan: Plan, built: BuiltSides, turn: Turn): 
   if (deadline === undefined) await runner.runUpTo(set.planned)
   else await runUntil(deadline, runner, pairing, plan)
   const measured = await readBlocks(pairing)
-  if (measured.outcome === 'interrupted') {
+  if (measured.outcome === 'interrupted' && measured.blocks.length > 0) {
     const count = plural(measured.blocks.length, 'block')
     observer.note(`Interrupted after ${count}; to continue: swimbench compare --resume ${id}`)
   }

@@ -27,7 +27,7 @@ export type Tried = {
   readonly admitted: number
 }
 
-export const SWAMPED = 'The clusters have overloaded the machine, so half as many run at once.'
+export const SWAMPED = 'The machine is overloaded, so half as many clusters run at once.'
 
 /** Undefined if the round is kept. */
 export function refit(tried: Tried): Refit | undefined {

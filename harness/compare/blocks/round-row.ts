@@ -2,6 +2,7 @@
 
 import { geometricMean } from 'simple-statistics'
 import { rowsOf } from '../../../analysis/compare/judgement/rows.ts'
+import { BLOCKS_MIN } from '../../../analysis/compare/metrics/judge.ts'
 import { ABSENT } from '../../../analysis/formatting/format.ts'
 import {
   changeIntervalText,
@@ -80,9 +81,11 @@ export function roundRow(
 export function progressText(soFar: Comparison): string {
   const leading = leadingMetric(soFar)
   if (leading === undefined) return ''
-  const { title, change, interval } = leading
+  const { title, change, interval, blocks } = leading
   const range =
-    interval && !isTooWide(interval) ? ` (${changeIntervalText(leading, interval)})` : ''
+    interval && !isTooWide(interval) && blocks.length >= BLOCKS_MIN
+      ? ` (${changeIntervalText(leading, interval)})`
+      : ''
   return `${title} ${changeText(leading, change)}${range}`
 }
 

@@ -45,6 +45,7 @@ import {
   measuringMs,
   nextRoundSize,
   reasonToStop,
+  shortMs,
   shouldAbandon,
   stateOfTiming,
 } from './stopping.ts'
@@ -240,7 +241,8 @@ export class BlockRunner {
   #show(blocks: readonly MeasuredBlock[], planned: number, expectedMs: number | undefined): void {
     const { set, runOptions } = this.#pairing
     const limitMs =
-      set.sequential && measuringMs(set.sequential.budgetMs, runOptions, set.blocksAtOnce)
+      shortMs(set, this.#latest?.look) ??
+      (set.sequential && measuringMs(set.sequential.budgetMs, runOptions, set.blocksAtOnce))
     const budgetMs = this.#stop.signal.aborted ? 0 : (limitMs ?? Infinity)
     const blockMs = this.#elapsedMs / Math.max(1, this.#measured.blocks)
     const plannedMs = expectedMs ?? blockMs * (planned - this.#next)

@@ -185,7 +185,7 @@ function reasonOfLook(set: BlockSet, look: Look, progress: Progress): BlockSet['
   // The changed code is not in the program, so no further block can measure it.
   if (isLook && missesChangedCode(set.executed?.base, set.executed?.candidate)) return 'decided'
   if (isSuspected(failures)) return undefined
-  if (isShort(set)) return reasonToEndShort(looks, count, look, progress)
+  if (isShort(set)) return reasonToEndShort(set, count, look, progress)
   if (!isLook) return undefined
   // A gain is awaited only if there is a hint of one, and never on a machine that allows no RTT.
   const awaitsGain = hintsAtGain(look) && look.timings.rttPreventedBy !== 'machine'
@@ -195,20 +195,36 @@ function reasonOfLook(set: BlockSet, look: Look, progress: Progress): BlockSet['
   return isSlow && !mayDecideWith(look, 2 * set.planned) ? 'budget' : undefined
 }
 
-/** A tail or a leak that looks worse gets all the time of a gate. */
+/** Undefined while a tail or a leak looks worse, which gets all the time of a gate. On a machine that is short of CPU, tails are noise. */
+function shortLimitOf(
+  look: Look,
+  blocks: readonly Pick<MeasuredBlock, 'isShortOfCpu'>[],
+): typeof SHORT.hinted | undefined {
+  const isStarved = 2 * blocks.filter(({ isShortOfCpu }) => isShortOfCpu).length > blocks.length
+  if (look.suspectsMoreThanMedian) return isStarved ? SHORT.hinted : undefined
+  return look.hasHint || look.hasSuspicion ? SHORT.hinted : SHORT.unhinted
+}
+
+/** The longest time for which blocks will be measured, as far as `look` tells. */
+export function shortMs(set: BlockSet, look: Look | undefined): number | undefined {
+  return isShort(set) && look && shortLimitOf(look, set.blocks) ? SHORT.hinted.ms : undefined
+}
+
 function reasonToEndShort(
-  looks: readonly number[],
+  { sequential }: BlockSet,
   count: number,
   look: Look,
-  { elapsedMs, blockMs }: Progress,
+  { blocks, elapsedMs, blockMs }: Progress,
 ): BlockSet['stopped'] {
-  if (look.suspectsMoreThanMedian) return undefined
-  const isHinted = look.hasHint || look.hasSuspicion
+  const limit = shortLimitOf(look, blocks)
+  if (limit === undefined) return undefined
+  const isHinted = limit === SHORT.hinted
   const isHopeless = !look.mayPass && !isHinted && count >= LARGE_CHANGE.blocks
   if (isHopeless || rulesOutWorse(look)) return 'decided'
-  const limit = isHinted ? SHORT.hinted : SHORT.unhinted
-  // A change cannot be established before the first look.
-  const isTimeUp = elapsedMs + blockMs > limit.ms && (!isHinted || count >= (looks[0] ?? 0))
+  const { looks = [] } = sequential ?? {}
+  // Before the first look there can be no verdict, so that is worth a longer wait, and any wait after a hint.
+  const beforeLookMs = isHinted ? Infinity : SHORT.hinted.ms
+  const isTimeUp = elapsedMs + blockMs > (count < (looks[0] ?? 0) ? beforeLookMs : limit.ms)
   return isTimeUp || count >= (looks[limit.looks - 1] ?? Infinity) ? 'budget' : undefined
 }
 

@@ -52,8 +52,7 @@ export function explainingMs(
 
 /**
  * Stores the result beside the runs, unless an earlier call stored a complete one. If our instruments fail, the result has only a
- * warning and the failures of members. Returns undefined if it is interrupted before any member failed, but stores that it was, so
- * that no later command takes the measurement for complete.
+ * warning and the failures of members. So it has after an interruption, so that no command takes the measurement for complete.
  */
 export async function explainSides(
   request: Request,
@@ -80,7 +79,7 @@ export async function explainSides(
   const explanation = { ...collected, trials, ...(updates && { updateRate: updates.rate }) }
   try {
     await writeStored(folder, EXPLANATION_FILE, JSON.stringify(explanation))
-    return signal.aborted && !trials.some(hasFailed) ? undefined : explanation
+    return explanation
   } catch (error) {
     const warning: Finding = { code: 'not-saved', message: messageOf(error), advice: REPEAT_ADVICE }
     return { ...explanation, warnings: [...explanation.warnings, warning] }

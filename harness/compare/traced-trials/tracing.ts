@@ -42,7 +42,7 @@ const READING_MS = { max: 120_000, grace: 5000 }
 /** The tools might have found a regression, so this denies the ✓. */
 export const CUT_SHORT: Finding = {
   code: 'out-of-time',
-  message: 'the time was up before both sides had been traced and profiled',
+  message: 'the tracing was stopped before it had read both sides',
   advice: 'Continue with --resume latest.',
 }
 

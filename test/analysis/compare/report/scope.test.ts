@@ -19,6 +19,6 @@ test('the title names the stages that ran', () => {
 
 test('the scope says for how long members were timed, if the comparison has recorded that', () => {
   const textFor = (steadyDurationS) => workloadText({ steadyMembers: 4, steadyDurationS })
-  assert.match(textFor(3.04), /^Timed for 3 s in healthy clusters of 4 members/)
+  assert.match(textFor(3.04), /^Timed for 3 s per run in healthy clusters of 4 members/)
   assert.match(textFor(undefined), /^Timed in healthy clusters of 4 members/)
 })

@@ -27,19 +27,32 @@ async function measure({
   set = {},
   roundMs = 12_000,
   isTimed = true,
+  counts = LOOKS,
+  p99Ratio = undefined,
+  isShortOfCpu = undefined,
 }) {
-  const run = (factor: number) => ({
+  const run = (factor: number, tail = 1) => ({
     ...SAMPLE,
     warnings: [],
-    rtt: { ...SAMPLE.rtt, count: 800, tail: undefined, p50: baseS * factor, p99: null },
+    rtt: {
+      ...SAMPLE.rtt,
+      count: 800,
+      tail: undefined,
+      p50: baseS * factor,
+      p99: p99Ratio ? 0.01 * tail : null,
+    },
     ...(!isTimed && { rtt: null, rttWithheld: 'only gossip', cpu: { perAgent: 0.01 * factor } }),
   })
-  for (const [round, count] of LOOKS.entries()) {
+  for (const [round, count] of counts.entries()) {
     const blocks = times(count, (at) => ({
       block: at + 1,
       first: at % 4 < 2 ? 'base' : 'candidate',
       base: run(1),
-      candidate: run(ratio * scatter ** (at % 2 ? 1 : -1)),
+      candidate: run(
+        ratio * scatter ** (at % 2 ? 1 : -1),
+        p99Ratio ** (at < 8 ? 1 : 0.2) * 2 ** (at % 2 ? 1 : -1),
+      ),
+      isShortOfCpu,
     }))
     const none = countFailures(blocks.map(() => null))
     const pace = { elapsedMs: (round + 1) * roundMs, blockMs: roundMs }
@@ -56,6 +69,19 @@ for (const [name, scene, rounds, answer] of [
   ['passes a noisy RTT of 50 µs', { scatter: 1.3, baseS: 5e-5 }, 1, 'no-regression'],
   ['ends after two rounds without a hint', { scatter: 1.3 }, 2, 'inconclusive'],
   ['begins no slow second round', { scatter: 1.3, roundMs: 30_000 }, 1, 'inconclusive'],
+  [
+    'waits for its first look',
+    { scatter: 1.05, roundMs: 30_000, counts: [4, 8] },
+    2,
+    'no-regression',
+  ],
+  ['gives a suspect tail the time of a gate', { scatter: 1.05, p99Ratio: 2 }, 6, 'no-regression'],
+  [
+    'gives it four rounds on a machine that is short of CPU',
+    { scatter: 1.05, p99Ratio: 2, isShortOfCpu: true },
+    4,
+    'no-regression',
+  ],
   ['follows a hint for four rounds', { ratio: 1.12, scatter: 1.27 }, 4, 'inconclusive'],
   [
     'finds 12 % although that is 6 µs',
