@@ -16,7 +16,8 @@ export function isNode(pid: number): boolean {
 }
 
 export function isNodeBinary(elf: ElfFile): boolean {
-  return /\bnapi_module_register\b|\blibnode\./.test(elf.section('.dynstr').toString('latin1'))
+  const names = elf.section('.dynstr')
+  return names.includes('napi_module_register\0') || names.includes('libnode.')
 }
 
 export type Runtime = 'node' | 'jvm' | 'go' | 'python' | 'native'

@@ -73,7 +73,9 @@ export function everyRoundDesign(
   const looks: number[] = []
   const step = Math.max(2, blocksAtOnce)
   const first = firstRound + blocksAtOnce * Math.ceil((BLOCKS_MIN - firstRound) / blocksAtOnce)
-  for (let at = Math.max(first, firstRound); at < blocksMax; at += step) looks.push(at)
+  // Heavy members take most of a round to start, so a second round that only completes the first look stays small.
+  const from = Math.max(Math.min(first, FIRST_LOOK), firstRound)
+  for (let at = from; at < blocksMax; at += step) looks.push(at)
   return designOf([...looks, blocksMax])
 }
 

@@ -294,8 +294,9 @@ function unreachedBound(metric: MetricComparison, { options }: Comparison): Stat
   const { title, bound } = metric
   const { blockS } = options.bound ?? {}
   if (!bound || !blockS || bound.reached <= bound.limit || hintsAtChange(metric)) return undefined
+  if (metric.blocks.length < BLOCKS_MIN) return undefined
   const [reached, limit] = [bound.reached, bound.limit].map((one) => boundText(metric, one))
-  const blocks = Math.max(bound.blocksNeeded, 2 * metric.blocks.length, BLOCKS_MIN)
+  const blocks = Math.max(bound.blocksNeeded, 2 * metric.blocks.length)
   return {
     result: `${title} shows no change, but may be up to ${reached} slower, and ${limit} must be ruled out`,
     nextStep: `--budget ${Math.ceil((blocks * blockS) / 60)}m should decide`,

@@ -1,6 +1,7 @@
 /** The first block of a first round starts alone. Its load decides how many others are admitted beside it. */
 import { availableParallelism } from 'node:os'
 import { sum } from 'simple-statistics'
+import { BLOCKS_MIN } from '../../../analysis/compare/metrics/judge.ts'
 import { FIRST_LOOK, LARGE_CHANGE } from '../../../analysis/compare/metrics/sequential.ts'
 import { readCpuTime } from '../../machine/cpu-time.ts'
 import { DEFAULT_TICKS_PER_SECOND, readTreeRssBytes } from '../../machine/process-sampler.ts'
@@ -29,6 +30,8 @@ export type Listeners = {
 
 /** More blocks than the first look needs pay only if each has few probes, and if they start within half of a run. */
 const BEYOND_FIRST_LOOK = { packetsPerS: 80, startS: 5 }
+/** If the largest round would take this long to start, the first has only the blocks of a verdict. */
+const COSTLY_START_S = 20
 /** Beside other work that keeps the cores this busy, clusters start slowly, so the round has only those that decide a large change. */
 const FULL_MACHINE_SHARE = 0.9
 /** A small program is calm at once. One that compiles its code, or is still joining, gets longer to calm down. */
@@ -93,7 +96,8 @@ function firstBlocksFor(pairing: Pairing, load: StartLoad): number {
   const startS = (ROUND_SIZES[0] * load.startCpuS) / availableParallelism()
   const isCheap =
     load.packetsPerS < BEYOND_FIRST_LOOK.packetsPerS && startS < BEYOND_FIRST_LOOK.startS
-  const usual = isCheap ? ROUND_SIZES[0] : FIRST_LOOK
+  const isCostly = pairing.set.criteria?.bound && startS > COSTLY_START_S
+  const usual = isCheap ? ROUND_SIZES[0] : isCostly ? BLOCKS_MIN : FIRST_LOOK
   const wanted = isStarved(pairing, load) ? LARGE_CHANGE.blocks : usual
   const blocks = Math.min(blocksAtOnceFor(pairing, load), wanted)
   if (programs.every(({ isOurs, isBuiltIn }) => isOurs || isBuiltIn)) return blocks

@@ -21,7 +21,10 @@ export type Load = {
 /** The share of all cores that timed clusters may use. A probe then finds two idle cores in over half of the cases, so its median stands. */
 const CPU_SHARE_MAX = 0.25
 /** The blocks that the first verdict needs may use more, because two rounds would double the wait for it. */
-const CPU_SHARE_FOR_VERDICT = 0.375
+const FOR_VERDICT = {
+  withMargin: { blocks: LARGE_CHANGE.blocks, cpuShare: 0.375 },
+  withBound: { blocks: BLOCKS_MIN, cpuShare: 0.5 },
+}
 /**
  * Shielded members do not wait for background threads or the harness, so a few blocks may use more. With eight such blocks, the
  * clusters that have formed leave too little CPU for starting the others. A library's collector keeps its priority, so that four
@@ -63,7 +66,7 @@ export function isOverloaded(
 
 /** The blocks for which there is CPU time and memory. */
 function blocksCarried({ builds, runOptions, set }: Planned, load: Load): number {
-  const forVerdict = set.criteria?.bound ? BLOCKS_MIN : LARGE_CHANGE.blocks
+  const forVerdict = set.criteria?.bound ? FOR_VERDICT.withBound : FOR_VERDICT.withMargin
   const blocksWithin = (share: number): number => (share * availableParallelism()) / load.cores
   const withShield = Math.min(
     ...Object.values(builds).map(shieldedBlocksMax),
@@ -72,7 +75,7 @@ function blocksCarried({ builds, runOptions, set }: Planned, load: Load): number
   return Math.min(
     Math.max(
       blocksWithin(CPU_SHARE_MAX),
-      Math.min(forVerdict, blocksWithin(CPU_SHARE_FOR_VERDICT)),
+      Math.min(forVerdict.blocks, blocksWithin(forVerdict.cpuShare)),
       runOptions.shield ? withShield : 0,
     ),
     (MEMORY_SHARE_MAX * readAvailableBytes()) / load.bytes,

@@ -2,8 +2,8 @@
 import { cpus } from 'node:os'
 import { runnableThreads } from '../../machine/runnable-threads.ts'
 
-/** The kernel counts the threads of all its cores, also in a container. */
-const ADDED_THREADS_PER_CORE_MAX = 8
+/** The kernel counts the threads of all its cores, also in a container. A starting JVM or Node has several, so a few starts must fit. */
+const ADDED_THREADS_PER_CORE_MAX = 16
 const READINGS = { everyMs: 250, inARow: 16 }
 
 /** The signal is aborted when many more threads than before have waited for a CPU for seconds. */

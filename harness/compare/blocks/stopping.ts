@@ -8,7 +8,6 @@ import { BLOCKS_MIN, DEFAULT_MARGIN } from '../../../analysis/compare/metrics/ju
 import {
   everyRoundDesign,
   FIRST_LOOK,
-  LARGE_CHANGE,
   sequentialDesign,
 } from '../../../analysis/compare/metrics/sequential.ts'
 import type { StageName } from '../../../analysis/compare/sections/checks.ts'
@@ -211,7 +210,7 @@ export function shortMs(set: BlockSet, look: Look | undefined): number | undefin
 }
 
 function reasonToEndShort(
-  { sequential }: BlockSet,
+  { sequential, blocksAtOnce = 1 }: BlockSet,
   count: number,
   look: Look,
   { blocks, elapsedMs, blockMs }: Progress,
@@ -219,12 +218,15 @@ function reasonToEndShort(
   const limit = shortLimitOf(look, blocks)
   if (limit === undefined) return undefined
   const isHinted = limit === SHORT.hinted
-  const isHopeless = !look.mayPass && !isHinted && count >= LARGE_CHANGE.blocks
+  const isHopeless = !look.mayPass && !isHinted && count > 1
   if (isHopeless || rulesOutWorse(look)) return 'decided'
   const { looks = [] } = sequential ?? {}
   // Before the first look there can be no verdict, so that is worth a longer wait, and any wait after a hint.
-  const beforeLookMs = isHinted ? Infinity : SHORT.hinted.ms
-  const isTimeUp = elapsedMs + blockMs > (count < (looks[0] ?? 0) ? beforeLookMs : limit.ms)
+  const roundsToLook = Math.ceil(((looks[0] ?? 0) - count) / blocksAtOnce)
+  const isTimeUp =
+    roundsToLook > 0
+      ? !isHinted && count > 1 && elapsedMs + roundsToLook * blockMs > SHORT.hinted.ms
+      : elapsedMs + blockMs > limit.ms
   return isTimeUp || count >= (looks[limit.looks - 1] ?? Infinity) ? 'budget' : undefined
 }
 

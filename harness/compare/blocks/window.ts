@@ -54,8 +54,7 @@ export function nextStep(goal: WindowGoal, sighting: Sighting): NextStep {
     return { atMs: elapsedMs, isEnd: true }
 
   const lookMs = LOOK_GROWTH * elapsedMs
-  const mayBeLarge =
-    leavesEarly && logRatios.length > 0 && Math.abs(mean([...logRatios])) > LARGE_CHANGE.bound
+  const mayBeLarge = leavesEarly && seemsLarge(logRatios)
   if (fewest >= SAMPLES_TO_PLAN && fewest >= samplesNeeded) {
     const endMs = Math.min(usualMs, Math.max(leastMs, (elapsedMs * samplesEnough) / fewest))
     return mayBeLarge && lookMs < endMs
@@ -73,6 +72,10 @@ export function nextStep(goal: WindowGoal, sighting: Sighting): NextStep {
   const forNamedMs = Math.min(FOR_PERCENTILE_MS_MAX, (elapsedMs * samplesNeeded) / mean(counted))
   const endMs = Math.max(elapsedMs, forMedianMs, forNamedMs)
   return { atMs: Math.min(endMs, lookMs), isEnd: endMs <= lookMs }
+}
+
+function seemsLarge(logRatios: readonly number[]): boolean {
+  return logRatios.length > 0 && Math.abs(mean([...logRatios])) > LARGE_CHANGE.bound
 }
 
 /** Blocks that cannot all run at once are kept short while each shows twice the bound, until there are enough to decide. */
@@ -139,10 +142,22 @@ export class RoundWatch {
     await shared.ended
   }
 
-  #take({ trial: { block, arm }, window }: TimedRun): Sighting['runs'][number] {
-    const glimpse = window.glimpse()
-    getOrInsert(this.#medians, block, () => ({}))[arm] = glimpse.medianS
-    return { ...glimpse, side: arm }
+  async #see(runs: readonly TimedRun[]): Promise<Sighting['runs']> {
+    await Promise.all(runs.map(({ window }) => window.catchUp()))
+    return runs.map(({ trial: { block, arm }, window }) => {
+      const glimpse = window.glimpse()
+      getOrInsert(this.#medians, block, () => ({}))[arm] = glimpse.medianS
+      return { ...glimpse, side: arm }
+    })
+  }
+
+  /** Inferring the probes of many clusters takes seconds, so a few blocks speak for all, unless each run matters. */
+  async #look(runs: readonly TimedRun[], goal: WindowGoal): Promise<Sighting['runs']> {
+    const end = Math.min(...runs.map(({ trial }) => trial.block)) + LARGE_CHANGE.blocks
+    const first = await this.#see(runs.filter(({ trial }) => trial.block < end))
+    const needsAll = goal.samplesNeeded > 0 || (goal.leavesEarly && seemsLarge(this.#logRatios))
+    if (!needsAll) return first
+    return [...first, ...(await this.#see(runs.filter(({ trial }) => trial.block >= end)))]
   }
 
   /** `all` fills up as the runs begin. */
@@ -159,9 +174,7 @@ export class RoundWatch {
       if (first.window.signal.aborted) continue
       if (step.isEnd) return
       const elapsedMs = performance.now() - beganAtMs
-      const looked = running()
-      await Promise.all(looked.map(({ window }) => window.catchUp()))
-      const runs = looked.map((run) => this.#take(run))
+      const runs = await this.#look(running(), goal)
       // Sides that take turns must get equal windows, so both go by the earlier blocks.
       const logRatios = hasBothSides(runs) ? this.#logRatios : this.#earlier
       step = nextStep(goal, { elapsedMs, runs, logRatios })

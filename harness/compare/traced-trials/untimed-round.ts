@@ -11,6 +11,7 @@ import { OUTPUT_FILE } from '../../cluster/processes/member-output.ts'
 import type { ToolLaunch } from '../../cluster/processes/tool-launch.ts'
 import { type Context, type Plan, runPlan } from '../../measurements/experiment/engine.ts'
 import { clusterExecutor } from '../../measurements/experiment/executors.ts'
+import { formingAsCpuAllows } from '../../measurements/experiment/forming.ts'
 import { SIDES, type SideName } from '../../measurements/side-names.ts'
 import type { Partner } from '../../run/rendezvous.ts'
 import type { OpenWindow } from '../../run/run-options.ts'
@@ -110,7 +111,7 @@ export async function runUntimedRound(
     {
       signal,
       observer: { ...observer, note: (text) => observer.note(text), progress() {}, busy() {} },
-      executor,
+      executor: round.isSerial ? executor : formingAsCpuAllows(executor, SIDES.length),
     },
   )
 }

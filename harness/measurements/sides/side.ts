@@ -408,6 +408,10 @@ function refuseUnbuilt({ name }: Revision, program: string): never {
 
 /** Call it after the last build, before measuring. Refuses if a later build replaced a file that an earlier one runs. */
 export async function refuseOverwritten(builds: readonly Build[]): Promise<void> {
+  // A typed command without a build has run nothing that could replace a file.
+  const isOnlyStarted = ({ program, source }: Build): boolean =>
+    program.typedCommand !== undefined && source?.tree !== undefined && !source.buildCommand
+  if (builds.slice(1).every(isOnlyStarted)) return
   for (const build of builds.slice(0, -1)) await build.confirm?.()
 }
 

@@ -123,5 +123,5 @@ for (const [name, load, blocks, options = {}, build = FIXED_INTERVAL] of [
 test('with a bound, one or two rounds have the six blocks of a verdict where those fit', () => {
   const sides = { ...sidesOf(FIXED_INTERVAL, {}), set: { criteria: { bound: 0.1 } } }
   const blocksAt = (share) => blocksAtOnceFor(sides, { ...LIGHT, ...using(share) })
-  assert.deepEqual([0.02, 0.06, 0.09, 0.12].map(blocksAt), [8, 6, 4, 3])
+  assert.deepEqual([0.02, 0.08, 0.12, 0.16].map(blocksAt), [8, 6, 4, 3])
 })

@@ -12,6 +12,7 @@ const { record: SAMPLE } = sampleRun({ agents: 2, durationS: 2 })
 const LOOKS = [8, 16, 24, 32, 40, 48]
 const SHORT = {
   planned: 48,
+  blocksAtOnce: 8,
   msPerBlock: 1500,
   sequential: { looks: LOOKS, alpha: 0.01 },
   options: { isSized: true, scenario: 'steady' },
@@ -81,6 +82,12 @@ for (const [name, scene, rounds, answer] of [
     { scatter: 1.05, p99Ratio: 2, isShortOfCpu: true },
     4,
     'no-regression',
+  ],
+  [
+    'gives up a first look that is too far',
+    { scatter: 1.05, roundMs: 40_000, counts: [4, 8] },
+    1,
+    'inconclusive',
   ],
   ['follows a hint for four rounds', { ratio: 1.12, scatter: 1.27 }, 4, 'inconclusive'],
   [
