@@ -71,6 +71,7 @@ export const COSTLY_FILES: readonly string[] = [
   'test/harness/compare/blocks/measure-blocks.rounds.test.ts',
   'test/harness/compare/blocks/run-blocks.failures.test.ts',
   'test/harness/compare/own-project.test.ts',
+  'test/harness/compare/blocks/stopping.short.test.ts',
   'test/harness/compare/blocks/stopping.test.ts',
   'test/harness/compare/time-stage.virtual.test.ts',
   'test/harness/building/checkout/build-checkout.node.test.ts',
