@@ -215,11 +215,12 @@ function reasonToEndShort(
   look: Look,
   { blocks, elapsedMs, blockMs }: Progress,
 ): BlockSet['stopped'] {
+  if (rulesOutWorse(look)) return 'decided'
   const limit = shortLimitOf(look, blocks)
   if (limit === undefined) return undefined
   const isHinted = limit === SHORT.hinted
   const isHopeless = !look.mayPass && !isHinted && count > 1
-  if (isHopeless || rulesOutWorse(look)) return 'decided'
+  if (isHopeless) return 'decided'
   const { looks = [] } = sequential ?? {}
   // Before the first look there can be no verdict, so that is worth a longer wait, and any wait after a hint.
   const roundsToLook = Math.ceil(((looks[0] ?? 0) - count) / blocksAtOnce)

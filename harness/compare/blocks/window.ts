@@ -155,8 +155,8 @@ export class RoundWatch {
   async #look(runs: readonly TimedRun[], goal: WindowGoal): Promise<Sighting['runs']> {
     const end = Math.min(...runs.map(({ trial }) => trial.block)) + LARGE_CHANGE.blocks
     const first = await this.#see(runs.filter(({ trial }) => trial.block < end))
-    const needsAll = goal.samplesNeeded > 0 || (goal.leavesEarly && seemsLarge(this.#logRatios))
-    if (!needsAll) return first
+    const isOpen = seemsLarge(this.#logRatios) && !isLargeChange(this.#logRatios)
+    if (goal.samplesNeeded === 0 && !(goal.leavesEarly && isOpen)) return first
     return [...first, ...(await this.#see(runs.filter(({ trial }) => trial.block >= end)))]
   }
 
