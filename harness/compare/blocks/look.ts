@@ -28,6 +28,8 @@ export type Look = {
   /** A row looks worse, or has a regression that a later round must confirm. */
   readonly hasSuspicion: boolean
   readonly suspectsMoreThanMedian: boolean
+  /** A tail or a leak is so suspect that it denies the ✓. */
+  readonly blamesMoreThanMedian: boolean
   /** A metric that must be shown no worse may have changed, in either direction. */
   readonly hasHint: boolean
   /** Each of those metrics is within its bound. */
@@ -62,6 +64,9 @@ export function lookAt({ comparison: timings, ruling }: Decided, runs: PairedRun
   )
   const needsEquivalence = ({ metric }: MetricComparison): boolean =>
     !options.bounded?.includes(metric)
+  const isNoMedian = (one: MetricComparison): boolean =>
+    one.role !== 'primary' || !needsEquivalence(one)
+  const hasWorseExtra = extraRows.some((row) => row.verdict === 'regression' || looksWorse(row))
   const hasHint = options.bound && decisive.filter(needsEquivalence).some(hintsAtChange)
   const isOpen = ruling.answer === 'inconclusive' && !timings.rttPreventedBy
   return {
@@ -74,9 +79,10 @@ export function lookAt({ comparison: timings, ruling }: Decided, runs: PairedRun
     hasRegression,
     hasSuspicion: (isWorse && !hasRegression) || hints.length > 0 || hasExtraSuspect,
     suspectsMoreThanMedian:
-      hasExtraSuspect ||
-      extraRows.some(({ verdict }) => verdict === 'regression') ||
-      [...regressed, ...hints].some((one) => one.role !== 'primary' || !needsEquivalence(one)),
+      hasWorseExtra || isTailOpen || [...regressed, ...hints].some(isNoMedian),
+    blamesMoreThanMedian:
+      hasWorseExtra ||
+      [...regressed, ...decisive.filter((one) => !isNotWorse(one))].some(isNoMedian),
   }
 }
 

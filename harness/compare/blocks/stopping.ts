@@ -194,13 +194,13 @@ function reasonOfLook(set: BlockSet, look: Look, progress: Progress): BlockSet['
   return isSlow && !mayDecideWith(look, 2 * set.planned) ? 'budget' : undefined
 }
 
-/** Undefined while a tail or a leak looks worse, which gets all the time of a gate. On a machine that is short of CPU, tails are noise. */
+/** Undefined while a tail or a leak denies the ✓, which gets all the time of a gate. On a machine that is short of CPU, tails are noise. */
 function shortLimitOf(
   look: Look,
   blocks: readonly Pick<MeasuredBlock, 'isShortOfCpu'>[],
 ): typeof SHORT.hinted | undefined {
   const isStarved = 2 * blocks.filter(({ isShortOfCpu }) => isShortOfCpu).length > blocks.length
-  if (look.suspectsMoreThanMedian) return isStarved ? SHORT.hinted : undefined
+  if (look.blamesMoreThanMedian) return isStarved ? SHORT.hinted : undefined
   return look.hasHint || look.hasSuspicion ? SHORT.hinted : SHORT.unhinted
 }
 

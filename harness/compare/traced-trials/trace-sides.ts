@@ -55,7 +55,7 @@ export async function traceSides(
   const use: UntimedRound['use'] = async (trial, window, partner) => {
     const lent = tracing.open(trial, window)
     await Promise.all([waitFor(CPU_READING_MS, window.signal), question])
-    await window.catchUp()
+    if (!window.signal.aborted) await window.catchUp()
     await tracing.read(lent, partner)
   }
   await runUntimedRound(sides, { ...round, launches, watch, use }, { signal, observer })

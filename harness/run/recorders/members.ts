@@ -18,8 +18,9 @@ import type { Members, Recorder } from './recorder.ts'
 
 export function membersRecorder(run: Run, packets?: PacketsRecorder): Recorder {
   const { measurement } = run
-  /** Asks even after an interruption. */
+  /** Asks even after an interruption, unless the run is untimed: reading its packets would only delay the end. */
   const readCounters = async ({ cluster }: Members, edge: 'began' | 'ended'): Promise<void> => {
+    if (run.plan.options.isUntimed && run.stop.aborted) return
     run.warnings.push(...silentAgents(await cluster.report(REPORT_MS_MAX, NEVER), edge))
   }
   return {

@@ -51,7 +51,7 @@ async function measure({
       base: run(1),
       candidate: run(
         ratio * scatter ** (at % 2 ? 1 : -1),
-        p99Ratio ** (at < 8 ? 1 : 0.2) * 2 ** (at % 2 ? 1 : -1),
+        p99Ratio ** (at < 8 ? 1 : 0) * 2 ** (at % 2 ? 1 : -1),
       ),
       isShortOfCpu,
     }))
@@ -76,13 +76,19 @@ for (const [name, scene, rounds, answer] of [
     2,
     'no-regression',
   ],
-  ['gives a suspect tail the time of a gate', { scatter: 1.05, p99Ratio: 2 }, 6, 'no-regression'],
+  [
+    'gives a tail that denies the pass the time of a gate',
+    { scatter: 1.05, p99Ratio: 1000 },
+    6,
+    'inconclusive',
+  ],
   [
     'gives it four rounds on a machine that is short of CPU',
-    { scatter: 1.05, p99Ratio: 2, isShortOfCpu: true },
+    { scatter: 1.05, p99Ratio: 1000, isShortOfCpu: true },
     4,
-    'no-regression',
+    'inconclusive',
   ],
+  ['gives a mere hint in the tail four rounds', { scatter: 1.05, p99Ratio: 4 }, 4, 'no-regression'],
   [
     'gives up a first look that is too far',
     { scatter: 1.05, roundMs: 40_000, counts: [4, 8] },
