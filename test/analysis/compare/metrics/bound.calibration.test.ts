@@ -72,7 +72,7 @@ for (const [name, trials, answers, [least, most], pin] of [
     trialsOf(600, 0.1, 0.15, 8),
     ['no-regression'],
     [0, 0.05],
-    '9e1e680a',
+    '96ef3fab',
   ],
   [
     'noisy slowdowns of the bound pass',
