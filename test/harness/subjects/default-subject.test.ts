@@ -75,7 +75,8 @@ describe('a project with an adapter', () => {
     project.write('source', 'edited')
     project.write('src/package.json', '{}')
     assert.deepEqual(await compared(project, ['HEAD~1', 'HEAD']), ['old', 'new'])
-    assert.deepEqual(await compared(project, ['HEAD~1', 'HEAD']), [undefined, undefined])
+    // Two commits are measured again, although their results are stored.
+    assert.deepEqual(await compared(project, ['HEAD~1', 'HEAD']), ['old', 'new'])
     assert.deepEqual(await compared(project, ['main'], join(project.path, 'src')), [
       'new',
       'edited',
