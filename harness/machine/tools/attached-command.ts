@@ -1,6 +1,7 @@
 /**
  * The life cycle of a tracing tool's process. It is started, awaited until it has attached, and finally interrupted so
  * that it can flush its data. The traced processes keep running, whatever happens to the tool.
+ * The time limits are for a tool that hangs, so they leave out the time for which a busy machine keeps it waiting.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -8,10 +9,11 @@ import { type RunningCommand, startCommand, stderrSummary } from '../command.ts'
 import { UserError } from '../errors.ts'
 import { refuseFullDisk } from '../files/writable.ts'
 import { readText, unlessGone } from '../process-info.ts'
+import { startUnhinderedClock } from '../thread-times.ts'
 import { onlyOnce } from '../wait.ts'
 import type { Attachment, AttachOptions } from './tool.ts'
 
-/** bpftrace first compiles its program, which takes seconds on a busy machine. */
+/** bpftrace first compiles its program, which takes several seconds of CPU time. */
 const ATTACH_MS_MAX = 30_000
 const POLL_MS = 10
 /** How long a tool may take to flush its data. It is short, because a hung strace keeps its target stopped. */
@@ -76,7 +78,7 @@ async function waitUntilAttached(
   running: RunningCommand,
   { signal, capturePath }: Pick<AttachOptions, 'signal' | 'capturePath'>,
 ): Promise<void> {
-  const deadlineMs = performance.now() + ATTACH_MS_MAX
+  const spentMs = startUnhinderedClock(running.pid)
   for (;;) {
     // Checked first, because after Ctrl-C even a tool that has just attached must be stopped.
     signal.throwIfAborted()
@@ -84,7 +86,7 @@ async function waitUntilAttached(
     if (running.exit !== undefined) {
       throw new UserError(`${file} could not attach: ${errorSummary(running)}`, { suggestion })
     }
-    if (performance.now() > deadlineMs) {
+    if (spentMs() > ATTACH_MS_MAX) {
       throw new UserError(`${file} did not attach within ${ATTACH_MS_MAX / 1000} s`, { suggestion })
     }
     // A tool that shows its readiness in its output would never seem ready.
@@ -102,7 +104,10 @@ async function detach(
   // If strace is interrupted while a killed process's threads are exiting, it waits forever for the first of them.
   if (haveTargetsExited()) await Promise.race([running.exited, sleep(SELF_EXIT_MS)])
   const wasRunning = running.signal('SIGINT')
-  const exit = await running.endWithin(detachMs)
+  const spentMs = startUnhinderedClock(running.pid)
+  while (running.exit === undefined && spentMs() < detachMs) await sleep(POLL_MS)
+  running.signal('SIGKILL')
+  const exit = await running.exited
   // At start-up, strace tests tracing on a child. If strace exits during that test, the child stays stopped and holds
   // the pipes open.
   await running.lastWords()

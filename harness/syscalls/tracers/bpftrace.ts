@@ -24,7 +24,7 @@ import { namesOfCalls } from './syscall-names.ts'
 const INSTALL = 'sudo apt-get install bpftrace'
 /** The first version whose programs can read CLOCK_MONOTONIC. Older ones read CLOCK_BOOTTIME. */
 const MONOTONIC_SINCE = '0.19'
-/** How long bpftrace may take on a busy machine to print the calls that remain in its maps. */
+/** How long bpftrace may take to print the calls that remain in its maps. */
 const PRINTING_MS_MAX = 20_000
 /** The capacity of a map, under the option's old and new name. Calls beyond it are counted but not recorded. */
 const MAP_CAPACITY = { BPFTRACE_MAP_KEYS_MAX: '65536', BPFTRACE_MAX_MAP_KEYS: '65536' }
