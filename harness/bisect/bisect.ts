@@ -39,8 +39,9 @@ import {
 import { measureFirstRound } from '../compare/blocks/first-round.ts'
 import { BlockRunner } from '../compare/blocks/run-blocks.ts'
 import { asSizedBefore, beforeSizing, withFastProbes } from '../compare/blocks/sizing.ts'
+import { shortageWarnings } from '../compare/measured-sides.ts'
 import { withStoredWarmup } from '../compare/resume.ts'
-import { idleMark, ratesAssuming, shortageWarnings } from '../compare/sides.ts'
+import { idleMark, ratesAssuming } from '../compare/scope-marks.ts'
 import { explainSides, storedExplanation } from '../compare/traced-trials/explain-sides.ts'
 import { requireWritableFolder } from '../machine/files/writable.ts'
 import {

@@ -71,16 +71,8 @@ import {
   unusedNoiseFloorWarnings,
 } from './noise-floor.ts'
 import type { Criteria } from './plan.ts'
-import {
-  type ComparedSide,
-  type ComparedSides,
-  earlyAckMark,
-  idleMark,
-  type Rows,
-  steadyMark,
-  unjudgedIn,
-  withAssumptions,
-} from './sides.ts'
+import { earlyAckMark, idleMark, steadyMark, unjudgedIn, withAssumptions } from './scope-marks.ts'
+import type { ComparedSide, ComparedSides, Rows } from './sides.ts'
 
 export type JudgeOptions = Criteria & {
   readonly seed: number

@@ -12,9 +12,10 @@ import { implementationNamed } from '../subjects/registry.ts'
 import { findMeasuredBlocks, holdsBlocks, readBlocks, storedPlan } from './blocks/block-set.ts'
 import { type CommitSide, isCommit, type NamedSide, refuseSame, sideNamed } from './named-side.ts'
 import type { Request } from './plan.ts'
+import { recordedSides } from './recorded-sides.ts'
 import { sidesOfFile } from './samples/file-sides.ts'
 import { sampleSides } from './samples/sample-sides.ts'
-import { type ComparedSides, recordedSides } from './sides.ts'
+import type { ComparedSides } from './sides.ts'
 import { readSides } from './stages.ts'
 
 const CANNOT_START =

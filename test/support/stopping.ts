@@ -3,8 +3,8 @@ import { comparedRuns, isComplete } from '../../harness/compare/blocks/block-set
 import { lookAt } from '../../harness/compare/blocks/look.ts'
 import { reasonToStop } from '../../harness/compare/blocks/stopping.ts'
 import { judgeComparison } from '../../harness/compare/judge-sides.ts'
+import { measuredSides } from '../../harness/compare/measured-sides.ts'
 import { criteriaFrom } from '../../harness/compare/plan.ts'
-import { measuredSides } from '../../harness/compare/sides.ts'
 
 const PLAN = {
   seed: 1,

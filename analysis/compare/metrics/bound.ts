@@ -43,6 +43,11 @@ export function boundOf(
   }
 }
 
+/** The flag that gives a measurement the time for so many blocks. Undefined if its pace is unknown. */
+export function budgetFor(blocks: number, { bound }: CompareOptions): string | undefined {
+  return bound?.blockS ? `--budget ${Math.ceil((blocks * bound.blockS) / 60)}m` : undefined
+}
+
 /** Whether an open metric may well have changed, in either direction. A single block has no error, so only its size counts. */
 export function hintsAtChange(metric: MetricComparison): boolean {
   if (metric.verdict !== 'inconclusive' || metric.scale !== 'ratio' || metric.blocks.length === 0)

@@ -18,6 +18,7 @@ import type {
 import type { Finding } from '../../records/findings/finding.ts'
 import { outliersOf } from '../../statistics/outliers.ts'
 import { trendOf } from '../../statistics/trend.ts'
+import { budgetFor } from './bound.ts'
 import { pairUp, valueReader } from './compare-metric.ts'
 import { MACHINE_CHANGED } from './judge-metric.ts'
 import { hasPercentiles, isSuite, runsNeeded, seriesCount } from './series-rules.ts'
@@ -70,8 +71,7 @@ function tooFewRuns({ base, candidate, metrics, options }: ComparisonInput): Fin
     ? pairUp(base.runs, candidate.runs).pairs.length
     : Math.min(base.runs.length, candidate.runs.length)
   const needed = runsNeeded(metrics[0])
-  const blockS = options.bound?.blockS
-  const more = blockS ? `--budget ${Math.ceil((2 * needed * blockS) / 60)}m` : '--blocks 10'
+  const more = budgetFor(2 * needed, options) ?? '--blocks 10'
   return when(
     count < needed && !metrics.some(({ role, verdict }) => role === 'primary' && isChange(verdict)),
     'too-few-runs',

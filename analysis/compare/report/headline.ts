@@ -21,7 +21,7 @@ import type { Ruling } from '../judgement/decide-comparison.ts'
 import { CPU_METRIC, CPU_WORDING, type RankedRow, rowsOf, sizeOf } from '../judgement/rows.ts'
 import { looksWorse } from '../judgement/timing-rules.ts'
 import { standIn, UNTIMED } from '../judgement/without-rtt.ts'
-import { hintsAtChange } from '../metrics/bound.ts'
+import { budgetFor, hintsAtChange } from '../metrics/bound.ts'
 import { countsForVerdict } from '../metrics/compare-sides.ts'
 import { BLOCKS_MIN } from '../metrics/judge.ts'
 import { isNotWorse } from '../metrics/leaning.ts'
@@ -292,14 +292,13 @@ function openTimings(comparison: Comparison): Statement {
 /** Says how far a metric is from its bound, unless it hints at a change. */
 function unreachedBound(metric: MetricComparison, { options }: Comparison): Statement | undefined {
   const { title, bound } = metric
-  const { blockS } = options.bound ?? {}
-  if (!bound || !blockS || bound.reached <= bound.limit || hintsAtChange(metric)) return undefined
-  if (metric.blocks.length < BLOCKS_MIN) return undefined
+  if (!bound || bound.reached <= bound.limit || hintsAtChange(metric)) return undefined
+  const budget = budgetFor(Math.max(bound.blocksNeeded, 2 * metric.blocks.length), options)
+  if (budget === undefined || metric.blocks.length < BLOCKS_MIN) return undefined
   const [reached, limit] = [bound.reached, bound.limit].map((one) => boundText(metric, one))
-  const blocks = Math.max(bound.blocksNeeded, 2 * metric.blocks.length)
   return {
     result: `${title} shows no change, but may be up to ${reached} slower, and ${limit} must be ruled out`,
-    nextStep: `--budget ${Math.ceil((blocks * blockS) / 60)}m should decide`,
+    nextStep: `${budget} should decide`,
     details: [],
   }
 }

@@ -66,7 +66,8 @@ export function admitting(
     const blocks = load ? Math.min(blocksMax, firstBlocksFor(pairing, load)) : 1
     announce?.(pairing, blocks)
     // A second block may start without room for it, but a third does not.
-    const hasRoom = blocks > 2 || (load && !isOverloaded(pairing, load, 2 * blocks))
+    const allBlocks = blocks + (bystander?.blocks ?? 0)
+    const hasRoom = blocks > 2 || (load && !isOverloaded(pairing, load, allBlocks))
     if (blocks > 1 && hasRoom) bystanding = bystander?.start(pairing)
     return { blocks, isStarved: load !== undefined && isStarved(pairing, load) }
   }

@@ -27,6 +27,7 @@ export type Look = {
   readonly hasRegression: boolean
   /** A row looks worse, or has a regression that a later round must confirm. */
   readonly hasSuspicion: boolean
+  /** A tail or a leak may be worse, which only longer runs can show. */
   readonly suspectsMoreThanMedian: boolean
   /** A tail or a leak is so suspect that it denies the ✓. */
   readonly blamesMoreThanMedian: boolean
@@ -42,12 +43,14 @@ export type Look = {
 export function lookAt({ comparison: timings, ruling }: Decided, runs: PairedRuns): Look {
   const { options, extraRows = [] } = timings
   const regressed = timings.metrics.filter(({ verdict }) => verdict === 'regression')
-  const isWorse = regressed.length > 0 || extraRows.some(({ verdict }) => verdict === 'regression')
+  const hasRegressedRow = extraRows.some(({ verdict }) => verdict === 'regression')
+  const hasSuspectRow = extraRows.some(looksWorse)
+  const isWorse = regressed.length > 0 || hasRegressedRow
   const [firstLook, nextLook] = options.sequential?.looks ?? []
   const isFirstRound = runs.base.length <= (firstLook ?? 0) && nextLook !== undefined
   // A higher p99 gets its size and its cause from the row of slow probes, so it waits for that.
   const awaitsRow =
-    extraRows.some(looksWorse) &&
+    hasSuspectRow &&
     regressed.length > 0 &&
     regressed.every(({ metric }) => TAIL_METRICS.includes(metric))
   const exchange = heldExchange(runs)?.state
@@ -56,7 +59,6 @@ export function lookAt({ comparison: timings, ruling }: Decided, runs: PairedRun
     : isWorse && !awaitsRow
   const hints = timings.metrics.filter((one) => one.role === 'primary' && hintsAtRegression(one))
   const isTailOpen = !isWorse && mayHideRise(tailPairs(runs))
-  const hasExtraSuspect = isTailOpen || extraRows.some(looksWorse)
   // More blocks will not decide a metric that swimbench failed to measure in most runs of a side.
   const decisive = timings.metrics.filter(
     (one) =>
@@ -66,7 +68,8 @@ export function lookAt({ comparison: timings, ruling }: Decided, runs: PairedRun
     !options.bounded?.includes(metric)
   const isNoMedian = (one: MetricComparison): boolean =>
     one.role !== 'primary' || !needsEquivalence(one)
-  const hasWorseExtra = extraRows.some((row) => row.verdict === 'regression' || looksWorse(row))
+  const goesBeyondMedian = (suspects: readonly MetricComparison[]): boolean =>
+    hasRegressedRow || hasSuspectRow || [...regressed, ...suspects].some(isNoMedian)
   const hasHint = options.bound && decisive.filter(needsEquivalence).some(hintsAtChange)
   const isOpen = ruling.answer === 'inconclusive' && !timings.rttPreventedBy
   return {
@@ -77,12 +80,9 @@ export function lookAt({ comparison: timings, ruling }: Decided, runs: PairedRun
     mayPass: ruling.mark === 'good' || (isOpen && caveatsOf(timings).length === 0),
     hasBrokenExchange: exchange === 'fewer' || exchange === 'other',
     hasRegression,
-    hasSuspicion: (isWorse && !hasRegression) || hints.length > 0 || hasExtraSuspect,
-    suspectsMoreThanMedian:
-      hasWorseExtra || isTailOpen || [...regressed, ...hints].some(isNoMedian),
-    blamesMoreThanMedian:
-      hasWorseExtra ||
-      [...regressed, ...decisive.filter((one) => !isNotWorse(one))].some(isNoMedian),
+    hasSuspicion: (isWorse && !hasRegression) || hints.length > 0 || isTailOpen || hasSuspectRow,
+    suspectsMoreThanMedian: isTailOpen || goesBeyondMedian(hints),
+    blamesMoreThanMedian: goesBeyondMedian(decisive.filter((one) => !isNotWorse(one))),
   }
 }
 

@@ -33,8 +33,9 @@ export type Pairing = Sides & {
   readonly id: string
 }
 
-/** Two blocks of a later stage, which start with the first round if there is room for them. */
+/** The blocks of a later stage, which start with the first round if there is room for them. */
 export interface Bystander {
+  readonly blocks: number
   /** Resolves when their members listen. */
   start(pairing: Pairing): Promise<void>
   dismiss(): Promise<void>

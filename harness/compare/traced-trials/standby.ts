@@ -8,6 +8,7 @@ import type { Context } from '../../measurements/experiment/engine.ts'
 import type { Bystander } from '../blocks/round.ts'
 import type { Question } from './read-clusters.ts'
 import { type Traced, traceSides } from './trace-sides.ts'
+import { BLOCKS_NEEDED } from './tracing.ts'
 import type { TracedSides } from './untimed-round.ts'
 
 type Started = {
@@ -18,6 +19,7 @@ type Started = {
 }
 
 export class Standby implements Bystander, AsyncDisposable {
+  readonly blocks = BLOCKS_NEEDED
   readonly #context: Pick<Context, 'signal' | 'observer'>
   #started: Started | undefined
 

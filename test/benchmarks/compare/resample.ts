@@ -15,7 +15,7 @@ import {
   storedPlan,
 } from '../../../harness/compare/blocks/block-set.ts'
 import { designOptions } from '../../../harness/compare/blocks/stopping.ts'
-import { measuredSides } from '../../../harness/compare/sides.ts'
+import { measuredSides } from '../../../harness/compare/measured-sides.ts'
 import { reasonAfter } from '../../support/stopping.ts'
 
 const RESAMPLES = 1000

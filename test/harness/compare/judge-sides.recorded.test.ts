@@ -5,7 +5,7 @@ import { describe, test } from 'node:test'
 import { type JudgeOptions, judgeSides } from '../../../harness/compare/judge-sides.ts'
 import { sideNamed } from '../../../harness/compare/named-side.ts'
 import { keepNoiseFloor } from '../../../harness/compare/noise-floor.ts'
-import { recordedSides } from '../../../harness/compare/sides.ts'
+import { recordedSides } from '../../../harness/compare/recorded-sides.ts'
 import { sampleView, storeSide } from '../../support/sample-comparison.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 

@@ -8,7 +8,7 @@ import { heldExchange } from '../../../analysis/judgement/findings/held-exchange
 import { decideRun } from '../../../analysis/run/report/run-verdict.ts'
 import { seededRandom } from '../../../analysis/statistics/seeded-random.ts'
 import { judgeComparison } from '../../../harness/compare/judge-sides.ts'
-import { measuredSides } from '../../../harness/compare/sides.ts'
+import { measuredSides } from '../../../harness/compare/measured-sides.ts'
 import { sampleRun } from '../../support/sample-run.ts'
 import { reasonAfter } from '../../support/stopping.ts'
 import { times } from '../../support/thresholds.ts'

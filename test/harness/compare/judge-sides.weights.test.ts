@@ -11,7 +11,7 @@ import { countFailures } from '../../../analysis/judgement/failures/run-failures
 import { parseComparison } from '../../../analysis/records/comparison.ts'
 import { seededRandom } from '../../../analysis/statistics/seeded-random.ts'
 import { judgeComparison } from '../../../harness/compare/judge-sides.ts'
-import { measuredSides } from '../../../harness/compare/sides.ts'
+import { measuredSides } from '../../../harness/compare/measured-sides.ts'
 import { sampleRun } from '../../support/sample-run.ts'
 import { reasonAfter } from '../../support/stopping.ts'
 import { times } from '../../support/thresholds.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { countersUnderLoad } from '../../../analysis/compare/sections/judge-metrics.ts'
-import { earlyAckMark, withAssumptions } from '../../../harness/compare/sides.ts'
+import { earlyAckMark, withAssumptions } from '../../../harness/compare/scope-marks.ts'
 import { toExplain, whySkipped } from '../../../harness/compare/workload-stage.ts'
 import { type Behaviour, stagedRuns } from '../../support/staged-runs.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { describeRuns, measuredSides, recordedSides } from '../../../harness/compare/sides.ts'
+import { measuredSides } from '../../../harness/compare/measured-sides.ts'
 import { sampleRun } from '../../support/sample-run.ts'
 
 const { record: RUN } = sampleRun({ agents: 2, durationS: 2 })
@@ -41,22 +41,6 @@ test('a change of transport is stated only if both sides report one', () => {
     [stated('a', 'b'), stated('a', 'a'), stated(null, 'b'), stated('a', null)],
     [true, false, false, false],
   )
-})
-
-test('up to three commits are named, and more are counted', () => {
-  const runs = (shas: string) => [...shas].map((sha) => ({ record: { commit: { sha } } })) as never
-  assert.equal(describeRuns(runs('abca')), '4 runs of commit a, commit b, commit c')
-  assert.equal(describeRuns(runs('abcd')), '4 runs of 4 commits')
-})
-
-test('plain samples beside runs are refused by name', () => {
-  const samples = { kind: 'samples', label: 'S' }
-  const runs = { kind: 'records', label: 'R' }
-  for (const [base, candidate] of [
-    [samples, runs],
-    [runs, samples],
-  ])
-    assert.throws(() => recordedSides(base as never, candidate as never), /\(S\) with runs \(R\)/)
 })
 
 test('measured sides carry their failures, and one program on both is a flaw unless it is an A/A test', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { measuredSides } from '../../../harness/compare/sides.ts'
+import { measuredSides } from '../../../harness/compare/measured-sides.ts'
 
 function notesOn(supplied: object): string[] {
   const revision = { name: 'a', checkout: 'a', commit: null }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { MeasuredBlock } from '../../../harness/compare/blocks/block-set.ts'
-import { describeRuns, measuredSides, steadyMark } from '../../../harness/compare/sides.ts'
+import { measuredSides } from '../../../harness/compare/measured-sides.ts'
 import { shownRun } from '../../support/shown-run.ts'
 
 const run = (id: string): RunRecord => shownRun({ id })
@@ -70,36 +70,4 @@ describe('a measurement in blocks', () => {
     assert.equal(own.isSelf, true)
     assert.equal(own.candidate.about, 'same build as the base')
   })
-})
-
-const ofCommit = (letter: string, dirty = false) => {
-  const commit = { sha: letter.repeat(40), dirty, ref: null }
-  return { id: letter, folder: '', record: shownRun({ commit }) }
-}
-
-test('runs are described by their commits', () => {
-  assert.equal(describeRuns([ofCommit('a'), ofCommit('a')]), '2 runs of commit aaaaaaaa')
-  assert.equal(
-    describeRuns([ofCommit('a'), ofCommit('b', true)]),
-    '2 runs of commit aaaaaaaa, commit bbbbbbbb with changes',
-  )
-  assert.equal(
-    describeRuns(['a', 'b', 'c', 'd'].map((one) => ofCommit(one))),
-    '4 runs of 4 commits',
-  )
-})
-
-test('only runs without faults, updates or peers are marked as steady', () => {
-  const steady = { config: { scenario: 'steady', nodes: 8 }, faults: [], durationS: 3 }
-  assert.deepEqual(steadyMark([steady, { ...steady, durationS: 10 }]), {
-    steadyMembers: 8,
-    steadyDurationS: 10,
-  })
-  for (const other of [
-    { faults: [{}] },
-    { updates: {} },
-    { peers: {} },
-    { config: { scenario: 'crash' } },
-  ])
-    assert.deepEqual(steadyMark([steady, { ...steady, ...other }]), {})
 })

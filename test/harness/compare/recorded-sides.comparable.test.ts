@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { RecordedSide } from '../../../harness/compare/named-side.ts'
-import { comparableRuns } from '../../../harness/compare/sides.ts'
+import { comparableRuns } from '../../../harness/compare/recorded-sides.ts'
 import { shownRun } from '../../support/shown-run.ts'
 import type { ToldRecord } from '../../support/told-record.ts'
 
