@@ -1,3 +1,5 @@
+/** Marks a comparison or bisection with what its runs covered and assumed. */
+
 import { acksEarly } from '../../analysis/metrics/latency/early-ack.ts'
 import { assumptionsIn } from '../../analysis/metrics/latency/rtt-assumptions.ts'
 import type { Change, Comparison } from '../../analysis/records/comparison.ts'

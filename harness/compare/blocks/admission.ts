@@ -92,7 +92,7 @@ function isStarved({ runOptions }: Pairing, { machineShare }: StartLoad): boolea
   return !runOptions.shield && machineShare > FULL_MACHINE_SHARE
 }
 
-function firstBlocksFor(pairing: Pairing, load: StartLoad): number {
+export function firstBlocksFor(pairing: Pairing, load: StartLoad): number {
   const programs = Object.values(pairing.builds).map(({ program }) => program)
   const startS = (ROUND_SIZES[0] * load.startCpuS) / availableParallelism()
   const isCheap =

@@ -30,6 +30,20 @@ test('the timings are stored and their answer is said before anything is traced'
   assert.equal(said[0].blocks, metrics[0].blocks.length)
 })
 
+test('an interruption of the tracing keeps the timings, and gets no pass', async () => {
+  await using out = await temporaryFolder()
+  const stop = new AbortController()
+  const onProgress = ({ text = '' }) => {
+    if (text.includes('--no-explain skips')) stop.abort()
+  }
+  const options = { ...SIDES, out: out.path, onProgress, signal: stop.signal }
+  const { decision, metrics } = await play({}, () => compare(options))
+  assert.deepEqual(
+    [decision.mark, decision.sentence, metrics[0].blocks.length],
+    ['attention', 'the tracing was stopped before it had read both sides', 8],
+  )
+})
+
 test('an interruption during the first window keeps what was timed, and ends within five seconds', async () => {
   await using out = await temporaryFolder()
   const stop = new AbortController()

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { nextStep } from '../../../../harness/compare/blocks/window.ts'
+import { nextStep, RoundWatch } from '../../../../harness/compare/blocks/window.ts'
+import { replaceProperty } from '../../../support/replace-property.ts'
 
 const GOAL = {
   usualMs: 10_000,
@@ -75,3 +76,33 @@ for (const [name, scene, expected] of [
 ]) {
   test(`a window ${name}`, () => assert.deepEqual(windowOf(scene), expected))
 }
+
+/** The number of runs, of eight blocks with these ratios, whose probes the first look infers. */
+async function runsLookedAt(ratios: number[], goal = {}) {
+  const stop = new AbortController()
+  // The window begins, and its first look is then due at once.
+  const times = [0]
+  using _clock = replaceProperty(performance, 'now', () => times.shift() ?? 2500)
+  const watch = new RoundWatch([], stop.signal)
+  let looked = 0
+  const catchUp = async () => {
+    looked++
+    setImmediate(() => stop.abort())
+  }
+  const timed = ratios.flatMap((logRatio, block) =>
+    Object.entries({ base: 1, candidate: Math.exp(logRatio) }).map(([arm, medianS]) => {
+      const glimpse = () => ({ samples: 100, medianS })
+      const window = { catchUp, glimpse, signal: stop.signal }
+      return watch.time({ trial: { block, arm }, window }, stop, { ...GOAL, ...goal })
+    }),
+  )
+  await Promise.all(timed)
+  return looked
+}
+
+test('four blocks speak for a round, unless they leave a large change open or each run needs its samples', async () => {
+  assert.equal(await runsLookedAt(scattered(1)), 8)
+  assert.equal(await runsLookedAt(scattered(3)), 8)
+  assert.equal(await runsLookedAt([3, 1, 3, 1, 3, 3, 3, 3].map(Math.log)), 16)
+  assert.equal(await runsLookedAt(scattered(1), { samplesNeeded: 460 }), 16)
+})

@@ -10,6 +10,7 @@ import { UserError } from '../../../../harness/machine/errors.ts'
 import {
   buildSide,
   type ProjectCommands,
+  refuseOverwritten,
   resolveSide,
 } from '../../../../harness/measurements/sides/side.ts'
 import { openSubject } from '../../../../harness/subjects/subject.ts'
@@ -161,4 +162,16 @@ describe('a commit of a project without built-in support', () => {
       await assert.rejects(shop.build('main', { start }), { exitCode: 2, message: /same program/ })
     }
   })
+})
+
+test('the base is checked again after any build, but not after a command that was only started', async () => {
+  const isChecked = async (program: object, source: object) => {
+    let checks = 0
+    await refuseOverwritten([{ confirm: async () => checks++ }, { program, source }])
+    return checks === 1
+  }
+  const typed = { typedCommand: COMMAND }
+  assert.equal(await isChecked(typed, { tree: 'a' }), false)
+  assert.equal(await isChecked(typed, { tree: 'a', buildCommand: 'make' }), true)
+  assert.equal(await isChecked({}, { tree: 'a' }), true)
 })
