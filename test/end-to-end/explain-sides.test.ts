@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { rttCauseOf } from '../../analysis/compare/changes/rtt-cause.ts'
 import { trialChanges } from '../../analysis/compare/changes/trial-changes.ts'
 import { withCause } from '../../analysis/compare/tail/tail-cause.ts'
+import { LaunchedProcess } from '../../harness/cluster/processes/launched-process.ts'
 import {
   explainSides,
   storedExplanation,
@@ -15,11 +16,13 @@ import {
 import { instructionsIn } from '../../harness/compare/traced-trials/instruments.ts'
 import { findProgram, runCommand } from '../../harness/machine/command.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
+import { executableOf } from '../../harness/machine/process-info.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
 import { strace } from '../../harness/syscalls/tracers/strace.ts'
 import { mockContext } from '../support/mock-executor.ts'
 import { untunedHeap, useMocks } from '../support/mocks.ts'
 import { networkMissing } from '../support/network-missing.ts'
+import { replaceProperty } from '../support/replace-property.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { tinyRuns } from '../support/tiny-repository.ts'
 
@@ -37,6 +40,21 @@ async function build(folder: string, name: string, ...flags: string[]) {
   assert.equal(exit.code, 0, stderr)
   const { program, protocol } = await openSubject(`${path} {address} 50 {seeds}`)
   return { program, settings: { protocol } }
+}
+
+/** One member of `program` panics as soon as strace's attachment no longer excuses an exit. */
+function panicWhileTraced(program: string): Disposable {
+  const { excuse } = LaunchedProcess.prototype
+  let hasPanicked = false
+  return replaceProperty(LaunchedProcess.prototype, 'excuse', function () {
+    const excused = new DisposableStack()
+    excused.defer(() => {
+      if (!hasPanicked && executableOf(this.pid) === program)
+        hasPanicked = process.kill(this.pid, 'SIGUSR1')
+    })
+    excused.use(excuse.call(this))
+    return excused
+  })
 }
 
 describe('untimed trials', () => {
@@ -111,11 +129,11 @@ describe('untimed trials', () => {
   test('in which a member exits are replaced, and the exit is kept', { skip }, async () => {
     await using folder = await temporaryFolder()
     const base = await build(folder.path, 'before')
-    const crash = `-DCRASH_LOCK="${join(folder.path, 'lock')}"`
-    const candidate = await build(folder.path, 'after', '-DSYSCALL', crash)
+    const candidate = await build(folder.path, 'after', '-DSYSCALL')
+    using _panic = panicWhileTraced('after')
     const runOptions = tinyRuns(folder.path)
     const builds = { base, candidate }
-    const sides = { folder: folder.path, builds, runOptions, set: { seed: 1 } }
+    const sides = { folder: folder.path, builds, runOptions, set: { seed: 1 }, isUnchanged: true }
     const { signal, observer } = mockContext()
     const explanation = await explainSides(sides, { signal, observer })
     const [failed, ...others] = explanation.trials.filter(({ exits }) => exits.length > 0)
