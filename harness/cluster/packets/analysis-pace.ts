@@ -2,8 +2,17 @@
  * Keeps routine analyses of live packets to a third of the time. An analysis blocks the event loop while members go on
  * sending. On a busy machine, those packets would make the next one due at once, and timers and signals would starve.
  */
+import { setImmediate } from 'node:timers/promises'
 
 const REST_PER_WORK = 2
+
+let lastTurn = Promise.resolve()
+
+/** Resolves in a turn of the event loop that no other caller has. Many clusters report at once, and would block it for seconds together. */
+export function ownTurn(): Promise<void> {
+  lastTurn = lastTurn.then(() => setImmediate())
+  return lastTurn
+}
 
 export class AnalysisPace {
   readonly #nowNs: () => number

@@ -25,7 +25,7 @@ import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ReceivedEvent, ReceivedProbes } from '../members/member-rows.ts'
 import { cycleSpans, type ObservedCycle } from '../telemetry/cycle-spans.ts'
 import type { SpanExporter } from '../telemetry/span-exporter.ts'
-import { AnalysisPace } from './analysis-pace.ts'
+import { AnalysisPace, ownTurn } from './analysis-pace.ts'
 import { CycleInference, type MemberAt } from './cycle-inference.ts'
 import { type DecodedCycle, EmbeddedMemberlist } from './embedded-memberlist.ts'
 import { PacketRtt } from './packet-rtt.ts'
@@ -219,6 +219,7 @@ export class LiveObserver {
     if (!this.readsPackets) return
     this.#isCatchingUp = true
     await sleep(this.#options.isRemote ? REMOTE_DELAY_MS : DELAY_MS)
+    await ownTurn()
     this.#isCatchingUp = false
     this.#forward(this.#observer?.report(atNs))
     this.#takeRecognized(this.#embedded?.report(atNs))

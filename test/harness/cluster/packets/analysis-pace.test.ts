@@ -39,3 +39,16 @@ test('slow analyses are put off, and no cycle is lost', () => {
   assert.equal(cycles, 19 * 500)
   assert.equal(observer.coverage, 1)
 })
+
+test('clusters that catch up at once are analyzed in separate turns of the event loop', async () => {
+  let turn = 0
+  const count = (): void => {
+    turn++
+    counting = setImmediate(count)
+  }
+  let counting = setImmediate(count)
+  const observers = Array.from({ length: 4 }, () => new LiveObserver({ isOurs: false }))
+  const turns = await Promise.all(observers.map((one) => one.catchUp().then(() => turn)))
+  clearImmediate(counting)
+  assert.equal(new Set(turns).size, observers.length)
+})
