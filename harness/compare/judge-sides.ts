@@ -56,6 +56,7 @@ import {
 } from '../../analysis/judgement/findings/assess-sides.ts'
 import { invalidRunWarnings } from '../../analysis/judgement/findings/invalid-runs.ts'
 import type { CompareOptions, Comparison } from '../../analysis/records/comparison.ts'
+import type { Explanation } from '../../analysis/records/explanation.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { readText } from '../machine/files/read.ts'
 import { refuse } from '../machine/option.ts'
@@ -157,7 +158,7 @@ async function timedRows(sides: ComparedSides, judgeOptions: JudgeOptions): Prom
     ...(tail && { tail }),
     ...(obstacle && { rttPreventedBy: obstacle }),
     ...(rttCause && { rttCause }),
-    ...(explanation && !explanation.isMemoryOnly && { isTraced: true }),
+    ...(explanation && hasSoughtCauses(explanation) && { isTraced: true }),
     ...((values.cost || workloads) && sides.commits && { commits: sides.commits }),
     ...(sides.isSelf && { isSelf: true }),
     ...(sides.isStored && { isStored: true }),
@@ -318,4 +319,8 @@ async function histogramsOf({ side, stored }: ComparedSide): Promise<RunHistogra
     return encoded === '' ? [] : [{ encoded, block: side.runs[index]?.block }]
   })
   return (await Promise.all(histograms)).flat()
+}
+
+function hasSoughtCauses({ isMemoryOnly, warnings }: Explanation): boolean {
+  return !isMemoryOnly && warnings.every(({ code }) => code !== 'out-of-time')
 }

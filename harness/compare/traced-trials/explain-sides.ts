@@ -97,7 +97,8 @@ async function collect(
   const activity = isUnchanged
     ? 'Checking system calls, messages and memory'
     : `Tracing and profiling both sides to find ${tail ? 'the cause of the slow probes' : 'causes and other changes'}`
-  context.observer.note(`${interim ? `${interim} ` : ''}${activity} (--no-explain skips this).`)
+  if (!context.signal.aborted)
+    context.observer.note(`${interim ? `${interim} ` : ''}${activity} (--no-explain skips this).`)
   const ofStandby = await standby?.answer(question, trials, context.signal)
   if (ofStandby !== undefined) return ofStandby
   context.signal.throwIfAborted()

@@ -17,7 +17,7 @@ import type { Attachment, AttachOptions } from './tool.ts'
 const ATTACH_MS_MAX = 30_000
 const POLL_MS = 10
 /** How long a tool may take to flush its data. It is short, because a hung strace keeps its target stopped. */
-export const DETACH_MS = 3000
+const DETACH_MS = 3000
 /** How long a tool gets to notice that all its targets have exited. */
 const SELF_EXIT_MS = 500
 /** Under sudo, capabilities are not enough for these. A perf without libcap would leave out the kernel's symbols. */

@@ -37,10 +37,10 @@ test('an interruption of the tracing keeps the timings, and gets no pass', async
     if (text.includes('--no-explain skips')) stop.abort()
   }
   const options = { ...SIDES, out: out.path, onProgress, signal: stop.signal }
-  const { decision, metrics } = await play({}, () => compare(options))
+  const { decision, metrics, isTraced } = await play({}, () => compare(options))
   assert.deepEqual(
-    [decision.mark, decision.sentence, metrics[0].blocks.length],
-    ['attention', 'the tracing was stopped before it had read both sides', 8],
+    [decision.mark, decision.sentence, metrics[0].blocks.length, isTraced],
+    ['attention', 'the tracing was stopped before it had read both sides', 8, undefined],
   )
 })
 

@@ -40,14 +40,15 @@ function busyMachine(waitedShare: number): Disposable {
   return replaced
 }
 
-/** The tool is ready at the tenth look at the earliest, and needs a moment to flush its data. */
+/** The tool is ready at the tenth look at the earliest, and needs longer to flush its data than it may. */
 function attachSlowTool(folder: string) {
   const started = join(folder, 'started')
   const script = 'trap "sleep 0.1; exit" INT; touch "$0"; while sleep 0.01; do :; done'
+  const args = ['-c', script, started]
   let looks = 0
   const isWatching = () => ++looks >= 10 && fs.existsSync(started)
   return attachCommand(
-    { file: 'sh', args: ['-c', script, started], install: '', suggestion: '', isWatching },
+    { file: 'sh', args, install: '', suggestion: '', isWatching, detachMs: 20 },
     { pids: [process.pid], capturePath: started, signal: NEVER },
   )
 }

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { DETACH_MS } from '../../../../harness/machine/tools/attached-command.ts'
 import { NETWORK_CALLS as calls } from '../../../../harness/machine/tools/call-filter.ts'
 import { strace } from '../../../../harness/syscalls/tracers/strace.ts'
 import { startChatting } from '../../../support/chatting-process.ts'
@@ -71,10 +70,10 @@ describe('strace', () => {
       signal: new AbortController().signal,
     })
     globalThis.process.kill(attached.pid, 'SIGSTOP')
-    t.mock.timers.enable({ apis: ['setTimeout'] })
-    const stopped = attached.stop()
-    t.mock.timers.tick(DETACH_MS)
-    t.mock.timers.reset()
+    // Each reading of the clock is a second later.
+    let nowMs = performance.now()
+    const clock = t.mock.method(performance, 'now', () => (nowMs += 1000))
+    const stopped = attached.stop().finally(() => clock.mock.restore())
     const [problem = ''] = await stopped
     assert.match(problem, /strace did not stop/)
     assert.equal(tracersOf(process.pid), 0)
