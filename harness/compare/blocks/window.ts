@@ -151,12 +151,19 @@ export class RoundWatch {
     })
   }
 
-  /** Inferring the probes of many clusters takes seconds, so a few blocks speak for all, unless each run matters. */
-  async #look(runs: readonly TimedRun[], goal: WindowGoal): Promise<Sighting['runs']> {
+  /** Inferring the probes of many clusters takes seconds, so a few blocks speak for all, unless each run matters or the others may shorten the window. */
+  async #look(
+    runs: readonly TimedRun[],
+    goal: WindowGoal,
+    elapsedMs: number,
+  ): Promise<Sighting['runs']> {
     const end = Math.min(...runs.map(({ trial }) => trial.block)) + LARGE_CHANGE.blocks
+    const fromMs = performance.now()
     const first = await this.#see(runs.filter(({ trial }) => trial.block < end))
+    const forAllMs = ((performance.now() - fromMs) * runs.length) / first.length
     const isOpen = seemsLarge(this.#logRatios) && !isLargeChange(this.#logRatios)
-    if (goal.samplesNeeded === 0 && !(goal.leavesEarly && isOpen)) return first
+    const mayShorten = goal.leavesEarly && isOpen && elapsedMs + forAllMs < goal.usualMs
+    if (goal.samplesNeeded === 0 && !mayShorten) return first
     return [...first, ...(await this.#see(runs.filter(({ trial }) => trial.block >= end)))]
   }
 
@@ -174,7 +181,7 @@ export class RoundWatch {
       if (first.window.signal.aborted) continue
       if (step.isEnd) return
       const elapsedMs = performance.now() - beganAtMs
-      const runs = await this.#look(running(), goal)
+      const runs = await this.#look(running(), goal, elapsedMs)
       // Sides that take turns must get equal windows, so both go by the earlier blocks.
       const logRatios = hasBothSides(runs) ? this.#logRatios : this.#earlier
       step = nextStep(goal, { elapsedMs, runs, logRatios })

@@ -78,16 +78,20 @@ for (const [name, scene, expected] of [
 }
 
 /** The number of runs, of eight blocks with these ratios, whose probes the first look infers. */
-async function runsLookedAt(ratios: number[], goal = {}) {
+async function runsLookedAt(ratios: number[], goal = {}, msPerRun = 0) {
   const stop = new AbortController()
   // The window begins, and its first look is then due at once.
   const times = [0]
-  using _clock = replaceProperty(performance, 'now', () => times.shift() ?? 2500)
-  const watch = new RoundWatch([], stop.signal)
   let looked = 0
+  using _clock = replaceProperty(
+    performance,
+    'now',
+    () => times.shift() ?? 2500 + looked * msPerRun,
+  )
+  const watch = new RoundWatch([], stop.signal)
   const catchUp = async () => {
     looked++
-    setImmediate(() => stop.abort())
+    stop.abort()
   }
   const timed = ratios.flatMap((logRatio, block) =>
     Object.entries({ base: 1, candidate: Math.exp(logRatio) }).map(([arm, medianS]) => {
@@ -100,9 +104,15 @@ async function runsLookedAt(ratios: number[], goal = {}) {
   return looked
 }
 
+const OPEN = [3, 1, 3, 1, 3, 3, 3, 3].map(Math.log)
+
 test('four blocks speak for a round, unless they leave a large change open or each run needs its samples', async () => {
   assert.equal(await runsLookedAt(scattered(1)), 8)
   assert.equal(await runsLookedAt(scattered(3)), 8)
-  assert.equal(await runsLookedAt([3, 1, 3, 1, 3, 3, 3, 3].map(Math.log)), 16)
+  assert.equal(await runsLookedAt(OPEN), 16)
   assert.equal(await runsLookedAt(scattered(1), { samplesNeeded: 460 }), 16)
+})
+
+test('the other blocks are not looked at if that would outlast the window', async () => {
+  assert.deepEqual([await runsLookedAt(OPEN, {}, 400), await runsLookedAt(OPEN, {}, 500)], [16, 8])
 })
