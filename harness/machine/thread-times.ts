@@ -60,14 +60,6 @@ export function readSchedules(pid: number): (readonly [tid: number, Schedule])[]
   })
 }
 
-/** Returns a function that gives the milliseconds since now, less those in which the process's main thread waited for a CPU. */
-export function startUnhinderedClock(pid: number): () => number {
-  const readMs = (): number =>
-    performance.now() - (readSchedule(`/proc/${pid}`)?.waitedNs ?? 0) / 1e6
-  const startMs = readMs()
-  return () => readMs() - startMs
-}
-
 /** `folder` is a thread's folder in /proc. Undefined if the thread has just ended, or the kernel does not count. */
 export function readSchedule(folder: string): Schedule | undefined {
   const fields = readText(`${folder}/schedstat`).split(' ')

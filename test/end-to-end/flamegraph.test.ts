@@ -26,7 +26,7 @@ const PERF_MISSING = await backendMissing(BACKENDS.perf)
 
 async function record(args: readonly string[]): Promise<ProfileRecord> {
   const { code, stdout, stderr } = await cli([...args, '--json'])
-  assert.equal(code, 0, stderr)
+  assert.equal(code, 0, stderr + stdout)
   const parsed = parseCaptureRecord(stdout)
   assert.ok(parsed.ok, stdout)
   assert.equal(parsed.record.kind, 'flamegraph')
@@ -35,8 +35,8 @@ async function record(args: readonly string[]): Promise<ProfileRecord> {
 
 /** Starts a member and its seed, with no profiler switched on. */
 async function startPair(t: TestContext) {
-  // Timeouts on a busy machine do not slow the probes down. Only a freeze of seconds gets a member declared dead.
-  const knobs = { probeIntervalMs: 5, probeTimeoutMs: 4.9, localHealthMax: 0, suspicionMs: 4000 }
+  // Timeouts on a busy machine do not slow the probes down.
+  const knobs = { probeIntervalMs: 5, probeTimeoutMs: 4.9, localHealthMax: 0 }
   const seed = startAgent(t, { knobs })
   const seeds = await seed.addresses()
   const member = startAgent(t, {

@@ -1,7 +1,6 @@
 /**
  * The life cycle of a tracing tool's process. It is started, awaited until it has attached, and finally interrupted so
  * that it can flush its data. The traced processes keep running, whatever happens to the tool.
- * The time limits are for a tool that hangs, so they leave out the time for which a busy machine keeps it waiting.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -9,7 +8,7 @@ import { type RunningCommand, startCommand, stderrSummary } from '../command.ts'
 import { UserError } from '../errors.ts'
 import { refuseFullDisk } from '../files/writable.ts'
 import { readText, unlessGone } from '../process-info.ts'
-import { startUnhinderedClock } from '../thread-times.ts'
+import { startUnhinderedClock } from '../unhindered-time.ts'
 import { onlyOnce } from '../wait.ts'
 import type { Attachment, AttachOptions } from './tool.ts'
 

@@ -6,6 +6,7 @@
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
+import { unhinderedTimeout } from '../../machine/unhindered-time.ts'
 import { onAbort } from '../../machine/wait.ts'
 import {
   ANSWER_MS_MAX,
@@ -101,7 +102,7 @@ export async function connectThroughBridge(
   direct.send(
     JSON.stringify({ id: 0, ...CLOSE_COMMAND, params: { ...CLOSE_COMMAND.params, expression } }),
   )
-  const deadline = AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS_MAX)])
+  const deadline = AbortSignal.any([signal, unhinderedTimeout(endpoint.pid, ANSWER_MS_MAX)])
   using _abort = onAbort(deadline, () => bridged.reject(new Error('it started no worker thread')))
   return await bridged.promise
 }

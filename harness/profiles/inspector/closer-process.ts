@@ -11,15 +11,16 @@ import { localAddress, nextSocket } from './listening-sockets.ts'
 /** The inspector carries out a command that it has received even if the connection is gone by then. */
 const CLOSE_MS_MAX = 1500
 
+const [pid, ...known] = process.argv.slice(2)
+
 async function findAddress(): Promise<string | undefined> {
-  const [pid, ...known] = process.argv.slice(2)
   const socket = await nextSocket(Number(pid), known, NEVER)
   return socket && localAddress(socket)
 }
 
 const address = (await text(process.stdin)) || (await findAddress())
 if (address !== undefined) {
-  const connection = await connectDirectly({ address }, () => {}, NEVER)
+  const connection = await connectDirectly({ pid: Number(pid), address }, () => {}, NEVER)
   connection.send(JSON.stringify({ id: 0, ...CLOSE_COMMAND }))
   setTimeout(() => process.exit(), CLOSE_MS_MAX).unref()
 }

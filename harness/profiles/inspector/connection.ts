@@ -1,5 +1,6 @@
 /** A connection to the inspector of a Node process in our own network namespace. */
 import type { Readable } from 'node:stream'
+import { unhinderedTimeout } from '../../machine/unhindered-time.ts'
 import { onAbort } from '../../machine/wait.ts'
 
 /** Carries the JSON messages of the Chrome DevTools Protocol. */
@@ -27,14 +28,18 @@ export const CLOSE_COMMAND = {
 export const ANSWER_MS_MAX = 10_000
 
 /** `address` is the `host:port` on which the inspector listens. Without `id`, the inspector is asked for it. */
-export type Endpoint = { readonly address: string; readonly id?: string | undefined }
+export type Endpoint = {
+  readonly pid: number
+  readonly address: string
+  readonly id?: string | undefined
+}
 
 export async function connectDirectly(
-  { address, id }: Endpoint,
+  { pid, address, id }: Endpoint,
   receive: Receive,
   signal: AbortSignal,
 ): Promise<Connection> {
-  const deadline = AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS_MAX)])
+  const deadline = AbortSignal.any([signal, unhinderedTimeout(pid, ANSWER_MS_MAX)])
   const socket = new WebSocket(id ? `ws://${address}/${id}` : await askForUrl(address, deadline))
   const opened = Promise.withResolvers<void>()
   const closed = Promise.withResolvers<void>()

@@ -3,6 +3,8 @@
  */
 
 import { UserError } from '../../machine/errors.ts'
+import { unhinderedTimeout } from '../../machine/unhindered-time.ts'
+import { onAbort } from '../../machine/wait.ts'
 import type { Connection } from './connection.ts'
 import type { InspectorPort } from './inspector-port.ts'
 
@@ -42,6 +44,7 @@ const WORKER_TITLE = /^\[worker \d+\] (?=.)/
 export class InspectorClient {
   readonly main: InspectedThread
   readonly closed: Promise<void>
+  readonly #pid: number
   readonly #connection: Connection
   readonly #events: InspectorEvents | undefined
   readonly #workers = new Map<string, InspectedThread>()
@@ -58,7 +61,7 @@ export class InspectorClient {
     signal.throwIfAborted()
     // An inspector sends nothing before the first command, by which time the client exists.
     const connection = await port.connect((text) => client.#receive(JSON.parse(text)), signal)
-    const client: InspectorClient = new InspectorClient(connection, events)
+    const client: InspectorClient = new InspectorClient(port.pid, connection, events)
     try {
       await client.main.call('NodeRuntime.notifyWhenWaitingForDisconnect', { enabled: true })
       await client.main.call('NodeWorker.enable', { waitForDebuggerOnStart: false })
@@ -69,7 +72,8 @@ export class InspectorClient {
     return client
   }
 
-  private constructor(connection: Connection, events: InspectorEvents | undefined) {
+  private constructor(pid: number, connection: Connection, events: InspectorEvents | undefined) {
+    this.#pid = pid
     this.#connection = connection
     this.#events = events
     this.main = { name: MAIN_THREAD, call: (method, params) => this.#call(method, params) }
@@ -97,11 +101,11 @@ export class InspectorClient {
     const id = ++this.#lastId
     const reply: PendingReply = Promise.withResolvers()
     const key = `${sessionId} ${id}`
-    using _timer = setTimeout(() => {
+    using _timeout = onAbort(unhinderedTimeout(this.#pid, ANSWER_MS_MAX), () => {
       reply.reject(
         new UserError(`the process did not answer ${method}`, { suggestion: BUSY_ADVICE }),
       )
-    }, ANSWER_MS_MAX)
+    })
     this.#pendingReplies.set(key, reply)
     const message = JSON.stringify({ id, method, params })
     if (sessionId === '') this.#connection.send(message)

@@ -9,6 +9,7 @@ import { inspectorIdsIn, printedInspectorIds } from '../../machine/inspector-ids
 import { portOwner } from '../../machine/port-owner.ts'
 import { readText } from '../../machine/process-info.ts'
 import type { BoundSocket } from '../../machine/socket-table.ts'
+import { startUnhinderedClock, unhinderedTimeout } from '../../machine/unhindered-time.ts'
 import { connectThroughBridge } from './bridge.ts'
 import {
   type Connection,
@@ -33,6 +34,7 @@ import {
 } from './relayed-connection.ts'
 
 export type InspectorPort = {
+  readonly pid: number
   /** The inspector was already open, so it must stay open afterwards. */
   readonly wasOpen: boolean
   /** It was open although the process has no `--inspect` option, as after a signal from a tool that did not close it. */
@@ -58,7 +60,7 @@ const PICK_A_PORT = 'NODE_OPTIONS=--inspect-port=0'
 /** `isOurs`: swimbench started the process, which therefore ends with it. */
 export type InspectedProcess = { readonly pid: number; readonly isOurs: boolean }
 
-type Access = Endpoint & { readonly route: Route }
+type Access = Omit<Endpoint, 'pid'> & { readonly route: Route }
 
 export async function openInspector(
   { pid, isOurs }: InspectedProcess,
@@ -204,7 +206,7 @@ async function inspectorAmong(
   const range = isInOtherNetwork(pid) ? '' : readText('/proc/sys/net/ipv4/ip_local_port_range')
   const portMin = Number.parseInt(range, 10) || EPHEMERAL_PORT_MIN
   for (const socket of sockets.filter(({ port }) => port >= portMin)) {
-    const deadline = AbortSignal.any([signal, AbortSignal.timeout(OPEN_MS_MAX)])
+    const deadline = AbortSignal.any([signal, unhinderedTimeout(pid, OPEN_MS_MAX)])
     try {
       const connection = await connect(pid, accessToOpen(socket), () => {}, deadline)
       connection.close()
@@ -220,14 +222,15 @@ function portAt(pid: number, socket: BoundSocket, access: Access): InspectorPort
   const isOpen = async (): Promise<boolean> =>
     (await listeningSockets(pid)).some(({ inode }) => inode === socket.inode)
   return {
+    pid,
     wasOpen: false,
     wasLeftOpen: false,
     connect: (receive, signal) => connect(pid, access, receive, signal),
     isOpen,
     async closed() {
-      const deadlineMs = performance.now() + CLOSE_MS_MAX
+      const spentMs = startUnhinderedClock(pid)
       while (await isOpen()) {
-        if (performance.now() > deadlineMs) return false
+        if (spentMs() > CLOSE_MS_MAX) return false
         await sleep(POLL_MS)
       }
       return true
@@ -245,7 +248,7 @@ async function connect(
   try {
     return isInOtherNetwork(pid)
       ? await connectThroughRelay(pid, address, route, receive, signal)
-      : await connectHere({ address, id }, receive, signal)
+      : await connectHere({ pid, address, id }, receive, signal)
   } catch (error) {
     signal.throwIfAborted()
     throw new UserError(

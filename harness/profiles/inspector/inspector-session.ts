@@ -2,6 +2,7 @@
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { isRunning, readProcess } from '../../machine/process-info.ts'
+import { unhinderedTimeout } from '../../machine/unhindered-time.ts'
 import { onlyOnce } from '../../machine/wait.ts'
 import { CLOSE_COMMAND } from './connection.ts'
 import { type InspectedThread, InspectorClient } from './inspector-client.ts'
@@ -104,7 +105,7 @@ export class InspectorSession implements AsyncDisposable {
   /** Connects again if the connection failed or broke. Undefined if the inspector does not need to be closed. */
   async #reconnect(): Promise<InspectorClient | undefined> {
     if (!this.#isAlive() || this.#port.wasOpen || !(await this.#port.isOpen())) return undefined
-    return InspectorClient.open(this.#port, AbortSignal.timeout(5000))
+    return InspectorClient.open(this.#port, unhinderedTimeout(this.pid, 5000))
   }
 }
 

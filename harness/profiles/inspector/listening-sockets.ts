@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { isWildcard } from '../../../analysis/readers/member-labels.ts'
 import { heldBy, listenersOf } from '../../machine/port-owner.ts'
 import { addressOf, type BoundSocket } from '../../machine/socket-table.ts'
+import { startUnhinderedClock } from '../../machine/unhindered-time.ts'
 
 export const OPEN_MS_MAX = 5000
 export const POLL_MS = 10
@@ -23,10 +24,10 @@ export async function nextSocket(
   known: readonly string[],
   signal: AbortSignal,
 ): Promise<BoundSocket | undefined> {
-  const deadlineMs = performance.now() + OPEN_MS_MAX
+  const spentMs = startUnhinderedClock(pid)
   // The last look comes after the deadline, because this process may have stalled until then.
   for (let isLate = false; !isLate;) {
-    isLate = performance.now() >= deadlineMs
+    isLate = spentMs() >= OPEN_MS_MAX
     const socket = (await listeningSockets(pid)).find((one) => !known.includes(localAddress(one)))
     if (socket !== undefined) return socket
     await sleep(POLL_MS, undefined, { signal })

@@ -48,7 +48,7 @@ export async function connectThroughRelay(
   receive: Receive,
   signal: AbortSignal,
 ): Promise<Connection> {
-  const relay = await startHelper(pid, [RELAY, address, route], { outlives: false })
+  const relay = await startHelper(pid, [RELAY, String(pid), address, route], { outlives: false })
   using _abort = onAbort(signal, () => relay.stop())
   const messages = messagesIn(relay.stdout)
   const greeting = await messages.next()
