@@ -71,10 +71,14 @@ export async function fingerprintOfFiles(paths: Iterable<string>, cwd = '.'): Pr
 /** Adds the scripts and executables that the files refer to, directly or not. */
 export async function withReferencedFiles(paths: Iterable<string>, cwd: string): Promise<string[]> {
   const files = new Set([...paths].filter((path) => modeOf(path) !== undefined))
+  const tried = new Set<string>()
   // The loop also visits the files that it adds.
-  for (const path of files) {
-    if (files.size < FILES_MAX)
-      for (const referenced of await filesReferencedBy(path, cwd)) files.add(referenced)
+  for (const script of files) {
+    if (files.size >= FILES_MAX) break
+    for (const path of await pathsNamedBy(script, cwd)) {
+      if (!tried.has(path) && isProgramFile(path)) files.add(path)
+      tried.add(path)
+    }
   }
   return [...files]
 }
@@ -84,11 +88,8 @@ export function changedFiles(before: Fingerprint, after: Fingerprint): string[] 
   return Object.keys({ ...before, ...after }).filter((name) => before[name] !== after[name])
 }
 
-/**
- * Any word of a script may be an import or a command. Returns the words that are files next to the script or in
- * `cwd`.
- */
-async function filesReferencedBy(script: string, cwd: string): Promise<string[]> {
+/** Any word of a script may be an import or a command. Returns the path of each, next to the script and in `cwd`. */
+async function pathsNamedBy(script: string, cwd: string): Promise<string[]> {
   if (statSync(script).size > SCRIPT_BYTES_MAX) return []
   const text = await readFile(script, 'latin1').catch(() => '')
   if (!SCRIPT.test(script) && !text.startsWith('#!')) return []
@@ -101,15 +102,17 @@ async function filesReferencedBy(script: string, cwd: string): Promise<string[]>
     ])
     .filter((word) => !word.startsWith('/'))
     .flatMap((word) => [resolve(dirname(script), word), resolve(cwd, word)])
-    .filter((path) => {
-      const mode = modeOf(path)
-      return mode !== undefined && (SCRIPT.test(path) || (mode & 0o111) !== 0)
-    })
+}
+
+function isProgramFile(path: string): boolean {
+  const mode = modeOf(path)
+  return mode !== undefined && (SCRIPT.test(path) || (mode & 0o111) !== 0)
 }
 
 /** Undefined for anything but a regular file, including words that cannot be paths. */
 function modeOf(path: string): number | undefined {
-  const stats = unlessGone(undefined, () => statSync(path))
+  // Most words name nothing, and an error costs several times as much as the call.
+  const stats = unlessGone(undefined, () => statSync(path, { throwIfNoEntry: false }))
   return stats?.isFile() === true ? stats.mode : undefined
 }
 
