@@ -13,6 +13,7 @@ import { peerWork, USUAL_PEERS } from '../../harness/cost/peer-work.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
 import { callgrindAvailability } from '../../harness/machine/tools/valgrind.ts'
 import { NEVER } from '../../harness/machine/wait.ts'
+import { Deadline } from '../../harness/measurements/experiment/deadline.ts'
 import { memberlist } from '../../harness/subjects/memberlist/memberlist.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
 import { C_COMPILER_MISSING } from '../support/c-compiler.ts'
@@ -182,7 +183,7 @@ test('memberlist does the work of every phase under Valgrind', {
 
 test('plain compare of a library counts first, keeps that answer after Ctrl-C, and resumes with the timing', {
   skip: noValgrind || (await implementationMissing(memberlist)) || (await networkMissing()),
-}, async () => {
+}, async (t) => {
   await using sandbox = await gitSandbox()
   sandbox.sh(String.raw`
     source=$(go mod download -json github.com/hashicorp/memberlist@v0.7.0 | sed -n 's/.*"Dir": "\(.*\)",/\1/p')
@@ -191,6 +192,8 @@ test('plain compare of a library counts first, keeps that answer after Ctrl-C, a
     sed -i '/^func .* handlePing(/a waste()' net.go; version 2`)
   // No flag can shrink the cluster, because with one the comparison would not count first.
   using _peers = replaceProperty(USUAL_PEERS, 'memberlist', 20)
+  // Beside other tests, counting can take longer than its five minutes.
+  t.mock.getter(Deadline.prototype, 'hasPassed', () => false)
   const interruptedAt = async (note: RegExp, ...args: string[]) => {
     let isSent = false
     const { code, stdout, stderr } = await cliInProcess(

@@ -13,7 +13,13 @@ import { TRANSPORTS, type TransportChoice } from '../../agent/transport/transpor
 import type { ToolName } from '../../harness/machine/tools/tool.ts'
 import { TOOLS } from '../../harness/syscalls/tracers/registry.ts'
 import { realtimeAheadNs, wasSuspended } from '../support/clock-offset.ts'
-import { CallIndex, lostByBpftrace, readBpftrace, readStrace } from '../support/datagram-calls.ts'
+import {
+  CallIndex,
+  type DatagramCall,
+  lostByBpftrace,
+  readBpftrace,
+  readStrace,
+} from '../support/datagram-calls.ts'
 import { untunedHeap, useMocks } from '../support/mocks.ts'
 import { runShort, shortRun, withSamples } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
@@ -28,6 +34,8 @@ type Bounds = {
   readonly clockNs: number
   /** The largest offset that all readings may share. */
   readonly offsetNs: number
+  /** strace times a call from after it has printed its start, so their sum is too early, and a datagram may arrive after it. */
+  readonly hasEarlyExits?: true
 }
 
 /** perf shows no datagrams. */
@@ -35,7 +43,7 @@ type Watching = Exclude<ToolName, 'perf'>
 
 const BOUNDS: Readonly<Record<Watching, Bounds>> = {
   bpftrace: { clockNs: 2000, offsetNs: 1e6 },
-  strace: { clockNs: 10_000, offsetNs: 5e6 },
+  strace: { clockNs: 10_000, offsetNs: 5e6, hasEarlyExits: true },
 }
 /** The kernel stamps datagrams with another clock, which the agent converts. */
 const STAMP_NS = 10_000
@@ -152,13 +160,15 @@ function holdCycles({ told, calls }: Observed, bounds: Bounds, context: TestCont
 /** Checks that the kernel's timestamps, as converted by the agents, lie between the sender's and receiver's calls. */
 function holdStamps({ told, calls }: Observed, bounds: Bounds, context: TestContext): void {
   const slackNs = bounds.clockNs + STAMP_NS
+  const readByNs = (call: DatagramCall): number =>
+    bounds.hasEarlyExits ? (calls.neighboursOf(call).after?.enterNs ?? Infinity) : call.exitNs
   let held = 0
   for (const { agent, target, sequence, arrival, ackNs } of told.cycles) {
     const sent = calls.find(target, 'sent', 'ack', sequence)
     const received = calls.find(agent, 'received', 'ack', sequence)
     if (sent === undefined || received === undefined || arrival === undefined) continue
     const { kernelNs, awakeNs } = arrival
-    inOrder([sent.enterNs, kernelNs, received.exitNs], slackNs, `ack ${sequence} of ${target}`)
+    inOrder([sent.enterNs, kernelNs, readByNs(received)], slackNs, `ack ${sequence} of ${target}`)
     inOrder([kernelNs, awakeNs, ackNs], slackNs, `arrival of ack ${sequence}`)
     held += 1
   }
@@ -167,7 +177,7 @@ function holdStamps({ told, calls }: Observed, bounds: Bounds, context: TestCont
     const received = calls.find(agent, 'received', 'ping', sequence)
     const answered = calls.find(agent, 'sent', 'ack', sequence)
     if (asked === undefined || received === undefined || answered === undefined) continue
-    inOrder([asked.enterNs, kernelNs, received.exitNs], slackNs, `ping ${sequence} of ${prober}`)
+    inOrder([asked.enterNs, kernelNs, readByNs(received)], slackNs, `ping ${sequence} of ${prober}`)
     inOrder([kernelNs, awakeNs, sentNs], slackNs, `arrival of ping ${sequence}`)
     inOrder([received.exitNs, sentNs, answered.enterNs], slackNs, `answer ${sequence}`)
     held += 1
