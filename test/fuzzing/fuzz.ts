@@ -73,16 +73,23 @@ async function round<Input>(
   seed: number,
   extent: Extent,
 ): Promise<number> {
-  const property = fc.property(inputs, (input) => interruptibly(ENDLESS_MS, () => take(input)))
+  let latest: Input | undefined
+  const property = fc.property(inputs, (input) => {
+    latest = input
+    take(input)
+  })
   const [numRuns, roundMs] =
     'inputs' in extent ? [extent.inputs, ALL_INPUTS_MS] : [Number.POSITIVE_INFINITY, extent.ms]
-  const search = (timeMs: number, options: fc.Parameters<[Input]>) =>
-    runDetails(property, {
-      seed,
-      numRuns,
-      plugins: [fc.interruptAfterTimeLimit(timeMs)],
-      ...options,
-    })
+  const search = (timeMs: number, options: fc.Parameters<[Input]>) => {
+    const plugins = [fc.interruptAfterTimeLimit(timeMs)]
+    try {
+      return interruptibly(timeMs + ENDLESS_MS, () =>
+        runDetails(property, { seed, numRuns, plugins, ...options }),
+      )
+    } catch (hang) {
+      throw new Counterexample(told(seed, latest, hang))
+    }
+  }
   const found = await search(roundMs, { endOnFailure: true })
   if (!found.failed) return found.numRuns
   const smaller = await search(SHRINKING_MS, { path: found.counterexamplePath ?? '' })
@@ -92,10 +99,10 @@ async function round<Input>(
 
 const SCRIPT = new Script('fuzzing()')
 
-/** Runs `work` with a timeout that also interrupts synchronous loops and regular expressions. */
-function interruptibly(timeoutMs: number, work: () => void): void {
+/** Runs `work` with a timeout that also interrupts synchronous loops and regular expressions. It costs more than most inputs do. */
+function interruptibly<Result>(timeoutMs: number, work: () => Result): Result {
   Object.assign(globalThis, { fuzzing: work })
-  SCRIPT.runInThisContext({ timeout: timeoutMs })
+  return SCRIPT.runInThisContext({ timeout: timeoutMs })
 }
 
 function told(seed: number, input: unknown, reason: unknown): string {
