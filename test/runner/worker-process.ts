@@ -60,6 +60,8 @@ export class WorkerProcess {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       env: {
         NODE_COMPILE_CACHE: COMPILE_CACHE,
+        // Each program that a test starts is a fork, which copies the worker's page tables. Huge pages have fewer entries.
+        GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1',
         ...((kind === 'process' || kind === 'end-to-end') && { SWIMBENCH_COLD: '1' }),
         ...process.env,
         PATH,

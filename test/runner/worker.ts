@@ -19,6 +19,8 @@ let tuning: AsyncDisposable | undefined
 /** The first file pays for the start of the worker. */
 let beforeMs = 0
 
+// It was meant for this process, and would change the memory of members.
+delete process.env['GLIBC_TUNABLES']
 findTestTracking()
 for (;;) {
   const [file] = await once(process, 'message')
