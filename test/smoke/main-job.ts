@@ -9,8 +9,10 @@ import { argumentOf } from './subjects.ts'
 
 /** These subjects do not probe as SWIM does, so their records may give a reason instead of probe cycles. */
 const WITHOUT_PROBES = ['chitchat', 'valkey']
-/** This subject's captures get no flags. A default profile adds dozens of members, and this one's are frugal. */
+/** This subject's captures get no flags, and its run the usual length. A default profile adds dozens of members, and this one's are frugal. */
 const WITH_DEFAULTS = 'foca'
+/** These get the default tracer, and the others strace. bpftrace compiles for several seconds each time. */
+const ONE_PER_LANGUAGE = ['foca', 'memberlist', 'kinship', 'scalecube', 'valkey']
 export const SHORT_CAPTURE = ['--nodes', '3', '--duration', '3s', '--no-control']
 /** This subject probes every 5 s, so a shorter capture would have a probe cycle only by chance. */
 const SLOW_PROBER = 'dskit'
@@ -20,7 +22,12 @@ export const PATIENT_JOIN = ['--join-timeout', '3m']
 export const MAIN_COMMANDS: Readonly<Record<string, (name: string) => Promise<void>>> = {
   async run(name) {
     await using out = await temporaryFolder()
-    const flags = ['--duration', '30s', '--no-bare-rtt', ...PATIENT_JOIN]
+    const flags = [
+      '--duration',
+      name === WITH_DEFAULTS ? '30s' : '10s',
+      '--no-bare-rtt',
+      ...PATIENT_JOIN,
+    ]
     const { id, rtt, rttWithheld } = await json('run', name, out.path, flags)
     const spans = await readFile(join(out.path, 'traces', id, 'spans.jsonl'), 'utf8').catch(
       () => '',
@@ -29,7 +36,8 @@ export const MAIN_COMMANDS: Readonly<Record<string, (name: string) => Promise<vo
     assertCycles(name, 'spans', spans.split('"spanId"').length - 1, rttWithheld)
   },
   async 'trace-syscalls'(name) {
-    const { callsPerCycle, probeCycles } = (await capture('trace-syscalls', name)).syscalls
+    const tool = ONE_PER_LANGUAGE.includes(name) ? [] : ['--tool', 'strace']
+    const { callsPerCycle, probeCycles } = (await capture('trace-syscalls', name, tool)).syscalls
     assertCycles(name, 'system calls per cycle', callsPerCycle, probeCycles?.reason)
   },
   async flamegraph(name) {
