@@ -1,6 +1,8 @@
 /** Time limits for a process that hangs. They leave out the time for which a busy machine keeps it waiting. */
 import { readSchedules } from './thread-times.ts'
 
+/** A process may hang while one of its threads starves, and not every wait can be interrupted. */
+const EXTENSION_MAX = 10
 const RECHECK_MS_MIN = 100
 
 /** Returns a function that gives the milliseconds since now, less the longest total wait for a CPU among the process's threads. */
@@ -17,15 +19,19 @@ export function startUnhinderedClock(pid: number): () => number {
   }
 }
 
-/** Like `AbortSignal.timeout`, on that clock. */
-export function unhinderedTimeout(pid: number, limitMs: number): AbortSignal {
+/** The signal is aborted after `limitMs` on that clock, or after `EXTENSION_MAX` times as much real time. */
+export function unhinderedTimeout(
+  pid: number,
+  limitMs: number,
+): Disposable & { readonly signal: AbortSignal } {
   const spentMs = startUnhinderedClock(pid)
+  const latestMs = performance.now() + EXTENSION_MAX * limitMs
   const timeout = new AbortController()
   const check = (): void => {
-    const leftMs = limitMs - spentMs()
-    if (leftMs > 0) setTimeout(check, Math.max(leftMs, RECHECK_MS_MIN)).unref()
+    const leftMs = Math.min(limitMs - spentMs(), latestMs - performance.now())
+    if (leftMs > 0) timer = setTimeout(check, Math.max(leftMs, RECHECK_MS_MIN))
     else timeout.abort(new Error(`it gave no answer in ${limitMs / 1000} s`))
   }
-  setTimeout(check, limitMs).unref()
-  return timeout.signal
+  let timer = setTimeout(check, limitMs)
+  return { signal: timeout.signal, [Symbol.dispose]: () => clearTimeout(timer) }
 }

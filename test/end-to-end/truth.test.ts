@@ -34,7 +34,7 @@ type Bounds = {
   readonly clockNs: number
   /** The largest offset that all readings may share. */
   readonly offsetNs: number
-  /** strace times a call from after it has printed its start, so their sum is too early, and a datagram may arrive after it. */
+  /** strace starts a call's duration after printing its start time, so start plus duration lies before the real end. */
   readonly hasEarlyExits?: true
 }
 

@@ -76,14 +76,16 @@ async function round<Input>(
   let latest: Input | undefined
   const property = fc.property(inputs, (input) => {
     latest = input
+    const startMs = performance.now()
     take(input)
+    if (performance.now() - startMs > ENDLESS_MS) throw new Error('the target hung')
   })
   const [numRuns, roundMs] =
     'inputs' in extent ? [extent.inputs, ALL_INPUTS_MS] : [Number.POSITIVE_INFINITY, extent.ms]
   const search = (timeMs: number, options: fc.Parameters<[Input]>) => {
     const plugins = [fc.interruptAfterTimeLimit(timeMs)]
     try {
-      return interruptibly(timeMs + ENDLESS_MS, () =>
+      return interruptibly(Math.ceil(timeMs) + ENDLESS_MS, () =>
         runDetails(property, { seed, numRuns, plugins, ...options }),
       )
     } catch (hang) {
@@ -99,7 +101,7 @@ async function round<Input>(
 
 const SCRIPT = new Script('fuzzing()')
 
-/** Runs `work` with a timeout that also interrupts synchronous loops and regular expressions. It costs more than most inputs do. */
+/** Runs `work` with a timeout that also interrupts synchronous loops and regular expressions. Starting one costs more than most inputs do. */
 function interruptibly<Result>(timeoutMs: number, work: () => Result): Result {
   Object.assign(globalThis, { fuzzing: work })
   return SCRIPT.runInThisContext({ timeout: timeoutMs })

@@ -19,7 +19,7 @@ let tuning: AsyncDisposable | undefined
 /** The first file pays for the start of the worker. */
 let beforeMs = 0
 
-// It was meant for this process, and would change the memory of members.
+// The runner's tuning of malloc is meant for this process, and would change the memory of members.
 delete process.env['GLIBC_TUNABLES']
 findTestTracking()
 for (;;) {

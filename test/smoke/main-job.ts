@@ -9,7 +9,7 @@ import { argumentOf } from './subjects.ts'
 
 /** These subjects do not probe as SWIM does, so their records may give a reason instead of probe cycles. */
 const WITHOUT_PROBES = ['chitchat', 'valkey']
-/** This subject's captures get no flags, and its run the usual length. A default profile adds dozens of members, and this one's are frugal. */
+/** This subject keeps the defaults. A default profile adds dozens of members, and this one's are frugal. */
 const WITH_DEFAULTS = 'foca'
 /** These get the default tracer, and the others strace. bpftrace compiles for several seconds each time. */
 const ONE_PER_LANGUAGE = ['foca', 'memberlist', 'kinship', 'scalecube', 'valkey']
@@ -22,12 +22,8 @@ export const PATIENT_JOIN = ['--join-timeout', '3m']
 export const MAIN_COMMANDS: Readonly<Record<string, (name: string) => Promise<void>>> = {
   async run(name) {
     await using out = await temporaryFolder()
-    const flags = [
-      '--duration',
-      name === WITH_DEFAULTS ? '30s' : '10s',
-      '--no-bare-rtt',
-      ...PATIENT_JOIN,
-    ]
+    const short = name === WITH_DEFAULTS ? [] : ['--duration', '10s']
+    const flags = [...short, '--no-bare-rtt', ...PATIENT_JOIN]
     const { id, rtt, rttWithheld } = await json('run', name, out.path, flags)
     const spans = await readFile(join(out.path, 'traces', id, 'spans.jsonl'), 'utf8').catch(
       () => '',

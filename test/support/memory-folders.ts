@@ -1,5 +1,5 @@
 /** Puts temporary folders in memory, for tests that create and remove thousands of small files and execute none. */
-import { statfsSync } from 'node:fs'
+import { mkdtempDisposableSync, statfsSync } from 'node:fs'
 import { isWritable } from '../../harness/machine/files/read.ts'
 
 const SHARED_MEMORY = '/dev/shm'
@@ -15,6 +15,7 @@ export function temporaryFoldersInMemory(): Disposable {
     if (before === undefined) delete process.env['TMPDIR']
     else process.env['TMPDIR'] = before
   })
-  process.env['TMPDIR'] = SHARED_MEMORY
+  // A folder of another name would make other comparisons close /dev/shm to their builds; see `confine.ts`.
+  process.env['TMPDIR'] = restore.use(mkdtempDisposableSync(`${SHARED_MEMORY}/sem.`)).path
   return restore
 }

@@ -102,7 +102,8 @@ export async function connectThroughBridge(
   direct.send(
     JSON.stringify({ id: 0, ...CLOSE_COMMAND, params: { ...CLOSE_COMMAND.params, expression } }),
   )
-  const deadline = AbortSignal.any([signal, unhinderedTimeout(endpoint.pid, ANSWER_MS_MAX)])
+  using timeout = unhinderedTimeout(endpoint.pid, ANSWER_MS_MAX)
+  const deadline = AbortSignal.any([signal, timeout.signal])
   using _abort = onAbort(deadline, () => bridged.reject(new Error('it started no worker thread')))
   return await bridged.promise
 }

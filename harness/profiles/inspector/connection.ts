@@ -39,7 +39,8 @@ export async function connectDirectly(
   receive: Receive,
   signal: AbortSignal,
 ): Promise<Connection> {
-  const deadline = AbortSignal.any([signal, unhinderedTimeout(pid, ANSWER_MS_MAX)])
+  using timeout = unhinderedTimeout(pid, ANSWER_MS_MAX)
+  const deadline = AbortSignal.any([signal, timeout.signal])
   const socket = new WebSocket(id ? `ws://${address}/${id}` : await askForUrl(address, deadline))
   const opened = Promise.withResolvers<void>()
   const closed = Promise.withResolvers<void>()

@@ -101,7 +101,8 @@ export class InspectorClient {
     const id = ++this.#lastId
     const reply: PendingReply = Promise.withResolvers()
     const key = `${sessionId} ${id}`
-    using _timeout = onAbort(unhinderedTimeout(this.#pid, ANSWER_MS_MAX), () => {
+    using timeout = unhinderedTimeout(this.#pid, ANSWER_MS_MAX)
+    using _abort = onAbort(timeout.signal, () => {
       reply.reject(
         new UserError(`the process did not answer ${method}`, { suggestion: BUSY_ADVICE }),
       )

@@ -182,7 +182,9 @@ async function nextAccess(
   earlierIds: ReadonlySet<Access['id']>,
   signal: AbortSignal,
 ): Promise<Access> {
-  for (let waitedMs = 0; waitedMs < OPEN_MS_MAX; waitedMs += POLL_MS) {
+  const spentMs = startUnhinderedClock(pid)
+  // Counting the looks allows for a stall of this process.
+  for (let looks = 0; looks < OPEN_MS_MAX / POLL_MS || spentMs() < OPEN_MS_MAX; looks++) {
     const access = hiddenAccesses(pid).find(
       (one) => one.address === address && !earlierIds.has(one.id),
     )
@@ -206,7 +208,8 @@ async function inspectorAmong(
   const range = isInOtherNetwork(pid) ? '' : readText('/proc/sys/net/ipv4/ip_local_port_range')
   const portMin = Number.parseInt(range, 10) || EPHEMERAL_PORT_MIN
   for (const socket of sockets.filter(({ port }) => port >= portMin)) {
-    const deadline = AbortSignal.any([signal, unhinderedTimeout(pid, OPEN_MS_MAX)])
+    using timeout = unhinderedTimeout(pid, OPEN_MS_MAX)
+    const deadline = AbortSignal.any([signal, timeout.signal])
     try {
       const connection = await connect(pid, accessToOpen(socket), () => {}, deadline)
       connection.close()
@@ -228,9 +231,9 @@ function portAt(pid: number, socket: BoundSocket, access: Access): InspectorPort
     connect: (receive, signal) => connect(pid, access, receive, signal),
     isOpen,
     async closed() {
-      const spentMs = startUnhinderedClock(pid)
+      using timeout = unhinderedTimeout(pid, CLOSE_MS_MAX)
       while (await isOpen()) {
-        if (spentMs() > CLOSE_MS_MAX) return false
+        if (timeout.signal.aborted) return false
         await sleep(POLL_MS)
       }
       return true

@@ -105,7 +105,8 @@ export class InspectorSession implements AsyncDisposable {
   /** Connects again if the connection failed or broke. Undefined if the inspector does not need to be closed. */
   async #reconnect(): Promise<InspectorClient | undefined> {
     if (!this.#isAlive() || this.#port.wasOpen || !(await this.#port.isOpen())) return undefined
-    return InspectorClient.open(this.#port, unhinderedTimeout(this.pid, 5000))
+    using timeout = unhinderedTimeout(this.pid, 5000)
+    return await InspectorClient.open(this.#port, timeout.signal)
   }
 }
 

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
-import { test } from 'node:test'
+import { type TestContext, test } from 'node:test'
 import { unhinderedTimeout } from '../../../harness/machine/unhindered-time.ts'
 import { replaceProperty } from '../../support/replace-property.ts'
 
-test('a timeout leaves out the longest wait for a CPU, also of a thread that starts later and ends', (t) => {
-  let waitedMs: Record<string, number> = { 1: 50_000 }
+/** A timeout of 10 s for a process whose threads have waited for a CPU for `waitedMs`, by thread id. */
+function startTimeout(t: TestContext, waitedMs: Record<string, number>) {
   let nowMs = 0
-  using replaced = new DisposableStack()
+  const replaced = new DisposableStack()
   replaced.defer(syncBuiltinESMExports)
   replaced.use(replaceProperty(performance, 'now', () => nowMs))
   replaced.use(replaceProperty(fs, 'readdirSync', () => Object.keys(waitedMs)))
@@ -17,14 +17,26 @@ test('a timeout leaves out the longest wait for a CPU, also of a thread that sta
   )
   syncBuiltinESMExports()
   t.mock.timers.enable({ apis: ['setTimeout'] })
-  const signal = unhinderedTimeout(1, 10_000)
-  const isAbortedAfter = (ms: number) => {
-    nowMs += ms
-    t.mock.timers.tick(ms)
-    return signal.aborted
-  }
-  waitedMs = { 1: 52_000, 2: 6000 }
-  assert.equal(isAbortedAfter(10_000), false)
-  waitedMs = { 1: 52_000 }
-  assert.deepEqual([isAbortedAfter(5999), isAbortedAfter(1)], [false, true])
+  const { signal } = replaced.use(unhinderedTimeout(1, 10_000))
+  return Object.assign(replaced, {
+    isAbortedAfter(ms: number, nowWaitedMs = waitedMs) {
+      waitedMs = nowWaitedMs
+      nowMs += ms
+      t.mock.timers.tick(ms)
+      return signal.aborted
+    },
+  })
+}
+
+test('a timeout leaves out the longest wait for a CPU, also of a thread that starts later and ends', (t) => {
+  using timeout = startTimeout(t, { 1: 50_000 })
+  assert.equal(timeout.isAbortedAfter(10_000, { 1: 52_000, 2: 6000 }), false)
+  assert.equal(timeout.isAbortedAfter(5999, { 1: 52_000 }), false)
+  assert.equal(timeout.isAbortedAfter(1), true)
+})
+
+test('a thread that never gets a CPU extends a timeout only tenfold', (t) => {
+  using timeout = startTimeout(t, { 1: 0 })
+  assert.equal(timeout.isAbortedAfter(99_000, { 1: 99_000 }), false)
+  assert.equal(timeout.isAbortedAfter(1000, { 1: 100_000 }), true)
 })
