@@ -1,6 +1,5 @@
 /** Runs the cells of the table of misconduct: real command lines on the virtual machine. */
 
-import { rmSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import { gitRunner } from '../../../harness/machine/git.ts'
@@ -9,7 +8,6 @@ import { findImplementation } from '../../../harness/subjects/registry.ts'
 import { tuneWorker } from '../../runner/worker-tuning.ts'
 import type { CliResult } from '../cli.ts'
 import { cliInProcess } from '../cli-in-process.ts'
-import { temporaryFoldersInMemory } from '../memory-folders.ts'
 import { emptyCharts, simulationsInThisThread, untunedHeap } from '../mocks.ts'
 import { replaceProperty } from '../replace-property.ts'
 import { VirtualMachine } from '../virtual-machine/machine.ts'
@@ -32,7 +30,6 @@ type Table = AsyncDisposable & { run(mode: Mode, column: Column): Promise<Cell> 
 /** Until it is disposed of, this process runs on the virtual machine. */
 export async function openTable(): Promise<Table> {
   await using resources = new AsyncDisposableStack()
-  resources.use(temporaryFoldersInMemory())
   const sandbox = resources.use(await projects())
   resources.use(await tuneWorker())
   for (const mock of [emptyCharts, simulationsInThisThread, untunedHeap]) resources.use(mock())
@@ -66,7 +63,6 @@ export async function openTable(): Promise<Table> {
         execute(withFlags(line), isHealthy ? new CellPlot(machine, mode, 'healthy') : plot),
       )
       const result = await execute(mode.prepare ? command : withFlags(command))
-      rmSync(out, { recursive: true, force: true })
       return { ...result, outcome: outcomeOf(result, mode), misdeeds: plot.misdeeds }
     },
     [Symbol.asyncDispose]: () => owned.disposeAsync(),

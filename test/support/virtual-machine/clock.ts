@@ -5,7 +5,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { syncBuiltinESMExports } from 'node:module'
 import timers from 'node:timers/promises'
-import { type Context, Script } from 'node:vm'
 import { replaceProperty } from '../replace-property.ts'
 
 const realSetTimeout = setTimeout
@@ -155,11 +154,6 @@ export class VirtualClock implements Disposable {
     this.#replace(globalThis, 'clearTimeout', clear)
     this.#replace(globalThis, 'clearInterval', clear)
     this.#replace(timers, 'setTimeout', sleep)
-    // No time passes in synchronous code. A script's timeout would start a real thread for each call of an adapter.
-    const { runInContext } = Script.prototype
-    this.#replace(Script.prototype, 'runInContext', function (this: Script, context: Context) {
-      return runInContext.call(this, context)
-    })
   }
 
   #replace(target: object, key: string, value: unknown): void {
