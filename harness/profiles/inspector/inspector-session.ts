@@ -22,7 +22,7 @@ export class InspectorSession implements AsyncDisposable {
   #isEnding = false
 
   static async open(inspected: InspectedProcess, signal: AbortSignal): Promise<InspectorSession> {
-    const session = new InspectorSession(inspected.pid, await openInspector(inspected, signal))
+    const session = new InspectorSession(await openInspector(inspected, signal))
     try {
       await session.#connect(signal)
       return session
@@ -32,10 +32,10 @@ export class InspectorSession implements AsyncDisposable {
     }
   }
 
-  private constructor(pid: number, port: InspectorPort) {
-    this.pid = pid
+  private constructor(port: InspectorPort) {
+    this.pid = port.pid
     this.#port = port
-    this.#process = readProcess(pid)
+    this.#process = readProcess(port.pid)
   }
 
   get main(): InspectedThread | undefined {
