@@ -125,6 +125,8 @@ const tail = z.object({ p95: seconds, p99: seconds, max: seconds })
 
 /** The response times of one kind of request. Its sizes are medians, and `count` is the number that were answered. */
 export const requestKind = z.object({
+  /** That of its exchange. Absent up to version 0.16.0. */
+  name: z.string().exactOptional(),
   transport: z.enum(['udp', 'tcp']),
   requestBytes: count,
   replyBytes: count,
@@ -137,7 +139,12 @@ export const requestKind = z.object({
 export type RequestKind = z.infer<typeof requestKind>
 
 /** What identifies the kind of request whose response time is the RTT, in other runs of the same program. */
-export const timedKind = requestKind.pick({ transport: true, requestBytes: true, replyBytes: true })
+export const timedKind = requestKind.pick({
+  name: true,
+  transport: true,
+  requestBytes: true,
+  replyBytes: true,
+})
 export type TimedKind = z.infer<typeof timedKind>
 
 /** What sets a reply apart from its request, as short hashes. `analysis/metrics/inference/reply-types.ts` defines them. */
@@ -147,7 +154,7 @@ const replyType = z.object({
   byte: z.string().exactOptional(),
 })
 
-/** What became of the requests of the timed kind, apart from those whose reply was not yet due. */
+/** What became of the requests of one kind, apart from those whose reply was not yet due. */
 export const outcomes = z.object({
   /** The most frequent comes first. `status` is set for an error, `name` is a word such as `ack`, and `bytes` is the median size. */
   replies: z.array(
@@ -167,6 +174,34 @@ export const outcomes = z.object({
 })
 export type ReplyType = z.infer<typeof replyType>
 export type Outcomes = z.infer<typeof outcomes>
+
+/** One kind of request with its replies, or one kind of one-way message, over the whole measurement. */
+export const exchange = outcomes.extend({
+  /** Such as `POST /ping`, `UDP 0x05`, or `TCP 120 B` if no type can be read. */
+  name: z.string(),
+  transport: requestKind.shape.transport.exactOptional(),
+  /** The run's RTT is that of this kind. */
+  isTimed: z.literal(true).exactOptional(),
+  isOneWay: z.literal(true).exactOptional(),
+  /** Whether replies repeat a value of their request. Absent if the sample cannot show that. */
+  isEchoed: z.boolean().exactOptional(),
+  /** The requests or one-way messages of all members. */
+  count,
+  perSecond: z.number(),
+  /** The share of the requests that got a reply other than an error. */
+  answeredShare: z.number().exactOptional(),
+  requestBytes: count.exactOptional(),
+  rtt: requestKind
+    .pick({ replyBytes: true, count: true, p50: true, tail: true, delayedAck: true })
+    .partial({ replyBytes: true })
+    .exactOptional(),
+  /** The count by sender and recipient. Absent for more than `LINKED_MEMBERS_MAX` members. */
+  links: z.record(z.string(), z.record(z.string(), count)).exactOptional(),
+})
+export type Exchange = z.infer<typeof exchange>
+export const LINKED_MEMBERS_MAX = 64
+/** The name of the probes that the members report, or that a decoder finds. */
+export const KNOWN_PROBE = 'ping'
 
 /** A kind of request beside that of the RTT. Its size is the median. */
 export const otherRequests = z.object({

@@ -26,6 +26,7 @@ import {
   bareRtt,
   blame,
   distribution,
+  exchange,
   leftoverRequests,
   otherRequests,
   outcomes,
@@ -359,12 +360,14 @@ const runRecord = z.object({
   memberWork: memberWork.exactOptional(),
   /** What an inferred RTT assumes, because the packets do not show it. */
   rttAssumptions: z.array(rttAssumption).exactOptional(),
-  /** The other kinds of request that could be the probe, the slowest first. They cover at most two minutes of the run. */
+  /** Every kind of message between the members, beginning with the timed one. Absent up to version 0.16.0. */
+  exchanges: z.array(exchange).exactOptional(),
+  /** The other kinds of request that could be the probe, the slowest first. */
   otherRequests: z.array(otherRequests).exactOptional(),
   leftoverRequests: leftoverRequests.exactOptional(),
-  /** With an inferred RTT or a recognized format: every kind of request, beginning with that of `rtt`. They cover at most the last two minutes. */
+  /** With an inferred RTT or a recognized format: every kind of request, beginning with that of `rtt`. */
   requestKinds: z.array(requestKind).exactOptional(),
-  /** The share of the messages of that time that neither had a reply nor were one. */
+  /** The share of the latest messages that neither had a reply nor were one. */
   unpairedShare: z.number().exactOptional(),
   /** From packets of an unknown format. Absent for one-way messages, where only a transport answers, and up to version 0.15.0. */
   outcomes: outcomes.exactOptional(),

@@ -1,4 +1,5 @@
 /** Takes from a run what a comparison of the same program needs to know in advance. */
+import { timedKind } from '../records/round-trip.ts'
 import type { RunFootprint } from '../records/run-footprint.ts'
 import type { RunRecord } from '../records/run-record.ts'
 
@@ -19,5 +20,5 @@ export function footprintOf(record: RunRecord): RunFootprint | undefined {
 
 function timedIn({ requestKinds: [kind] = [], measuredUnder }: RunRecord): RunFootprint['timed'] {
   if (kind === undefined || measuredUnder.rttSource !== 'inferred') return undefined
-  return { transport: kind.transport, requestBytes: kind.requestBytes, replyBytes: kind.replyBytes }
+  return timedKind.parse(kind)
 }

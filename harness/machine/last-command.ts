@@ -13,8 +13,8 @@ export type LastCommand = {
   readonly ranAt: Date
 }
 
-/** A program may form a cluster only with these, for example if its source lists the members. */
-const CLUSTER_OPTIONS = ['nodes', 'basePort', 'network']
+/** A program may form a cluster, or be timed correctly, only with these, for example if its source lists the members. */
+const CLUSTER_OPTIONS = ['nodes', 'basePort', 'network', 'probe']
 
 export async function keepLastCommand(
   folder: string,

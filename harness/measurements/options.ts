@@ -33,7 +33,7 @@ import { type BlockRunOptions, isParallel } from './block-run-options.ts'
 /** Enough probes for a p99 in a short run. */
 const FAST_PROBES = { probeIntervalMs: 100 }
 
-const { nodes, peers, basePort, spans, bareRtt, transport, forwarding, seed } = directOptions
+const { nodes, peers, basePort, probe, spans, bareRtt, transport, forwarding, seed } = directOptions
 
 /** The options that determine how runs are measured. */
 export const methodOptions = {
@@ -49,6 +49,7 @@ export const methodOptions = {
   basePort: { ...basePort, description: 'The default is 0.' },
   ...scenarioOptions,
   ...updateOptions,
+  probe,
   spans,
   bareRtt,
   realtime: toggle('Give the members real-time priority, so that other work cannot delay them.', {
@@ -153,6 +154,7 @@ export async function interleavedRuns(
       spans,
       transport,
       ...(given.realtime !== undefined && { realtime: given.realtime }),
+      ...(values.probe !== undefined && { probe: values.probe }),
       ...(forwarding && { forwarding }),
       ...(network && { network }),
       bareRtt,

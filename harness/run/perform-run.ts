@@ -3,6 +3,7 @@
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { findingOf, storedFinding } from '../../analysis/judgement/findings/assess-run.ts'
+import { KNOWN_PROBE } from '../../analysis/records/round-trip.ts'
 import { updateOptions } from '../cluster/workload/update-options.ts'
 import { writeDuration } from '../machine/duration.ts'
 import { readEnvironment } from '../machine/environment.ts'
@@ -70,6 +71,8 @@ export const runOptions = {
   set: ownSettings,
 }
 
+const USER_ERRORS = ['adapter-failed', 'probe-unknown'] as const
+
 export async function performRun(
   subject: string | undefined,
   input: Input,
@@ -84,11 +87,11 @@ export async function performRun(
     ...(await session.runObserver()),
     async stored(record) {
       // These end in an error instead of an outcome.
-      if (findingOf(record, 'not-formed') ?? storedFinding(record, 'adapter-failed')) return
+      if (findingOf(record, 'not-formed') ?? storedFinding(record, ...USER_ERRORS)) return
       await session.onStored?.({ result: record, folders: options })
     },
   })
-  const failure = storedFinding(result, 'adapter-failed')
+  const failure = storedFinding(result, ...USER_ERRORS)
   if (failure === undefined) return { result, folders: options }
   const output = join(options.tracesDir, result.id, 'events.jsonl')
   throw new UserError(failure.message, {
@@ -131,6 +134,8 @@ export async function planRun(
   }
   const subject = await openMeasured(named, { ...values, folder }, note)
   const { isOurs, name } = subject.program
+  if (isOurs && (values.probe ?? KNOWN_PROBE) !== KNOWN_PROBE)
+    refuse(`the built-in agent times only its exchange ${KNOWN_PROBE}`, 'Remove --probe.')
   const warmupMs = given.warmup ?? Math.max(values.warmup, subject.warmupMs)
   if (warmupMs < subject.warmupMs) {
     session.note(

@@ -14,7 +14,15 @@ import type { ToolLaunch } from '../cluster/processes/tool-launch.ts'
 import type { SimulatorLaunch } from '../cluster/simulation/library/simulated-subject.ts'
 import type { StartedCluster } from '../cluster/start-cluster.ts'
 import type { UpdateLoad } from '../cluster/workload/update-options.ts'
-import { choice, integer, optionType, refuse, toggle, type Values } from '../machine/option.ts'
+import {
+  choice,
+  integer,
+  optionType,
+  refuse,
+  text,
+  toggle,
+  type Values,
+} from '../machine/option.ts'
 import type { ToolName } from '../machine/tools/tool.ts'
 import type { Conditions } from '../network/conditions/conditions.ts'
 import type { Mutation } from '../network/damage/damage-log.ts'
@@ -91,6 +99,14 @@ export const directOptions = {
   bareRtt: toggle(
     "Measure the machine's baseline RTT (no protocol) for up to 1.5 s before and after each run.",
     { default: true, negatable: true },
+  ),
+  probe: text(
+    "The exchange whose RTT is measured, by its name in the table of exchanges: 'POST /ping'.",
+    {
+      description:
+        'The default is the `probe` of the adapter, or else the exchange that looks most like a probe. run remembers it with its command.',
+      placeholder: '<name>',
+    },
   ),
   name: runName('Name of the run (default: derived from the time and the scenario).', {
     placeholder: '<name>',

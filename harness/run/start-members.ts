@@ -106,7 +106,8 @@ function clusterSpec(run: Run, recipe: CompleteRecipe): ClusterSpec {
             path: options.packets ? join(folders.traces, 'packets.pcapng') : undefined,
             exporter: options.spansOfPackets ? exporter : undefined,
             pairs: dividesRoundTrips(run) || (hasTools && !options.updates),
-            timedChoice: options.timedChoice,
+            timedChoice:
+              options.probe ?? options.program.adapted?.adapter.probe ?? options.timedChoice,
             isUnwatched: options.partner !== undefined,
             // A parallel run records no RTT, so it needs neither cycle inference nor a common RTT source.
             ...(monitor?.isParallel ? { infers: false } : { bestSource: rttSource }),

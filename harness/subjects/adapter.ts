@@ -69,6 +69,8 @@ export interface Adapter extends Traits {
   readonly timeoutMs?: number
   /** The signal for a graceful leave. With `none`, the default without contract lines, the member gets SIGTERM. */
   readonly leave?: NodeJS.Signals | 'none'
+  /** The exchange whose RTT is measured, by its name in the table of exchanges. `--probe` overrides it. */
+  readonly probe?: string
   readonly decoder?: 'memberlist' | 'swimbench' | (() => PacketDecoder)
   /** The fields of `Member` that the program honours, for scenarios that change them. */
   readonly overridable?: readonly ('key' | 'name' | 'advertise')[]

@@ -3,6 +3,7 @@
  * unless that has regressed, and a gate fails if the machine is to blame: on another machine it might have found a regression.
  */
 import { assessRun } from '../../judgement/findings/assess-run.ts'
+import { largestGroups } from '../../metrics/inference/message-fields.ts'
 import type { Comparison, MetricComparison, SideFinding } from '../../records/comparison.ts'
 import { type Evidence, evidenceFor } from '../../records/evidence.ts'
 import type { Finding } from '../../records/findings/finding.ts'
@@ -51,13 +52,14 @@ export function timingEvidence(obstacle: Obstacle): Evidence[] {
   return [evidenceFor('a timed round trip', false, { isEssential: true })]
 }
 
-/** Both sides lack their RTT for one reason, which is stated once and without a count of runs. */
+/** Both sides lack their RTT mostly for one reason, which is stated once and without a count of runs. */
 export function withOneRttFinding(
   findings: readonly SideFinding[],
   runs: PairedRuns,
 ): readonly SideFinding[] {
   const others = findings.filter(({ code }) => !UNTIMED_KINDS.some((kind) => kind === code))
-  const [reason] = runs.candidate.flatMap((record) => reasonIn(record) ?? [])
+  const reasons = runs.candidate.flatMap((record) => reasonIn(record) ?? [])
+  const [[reason] = []] = largestGroups(reasons, ({ message }) => message, 1)
   if (reason === undefined || findings.length - others.length < 2) return findings
   const { message, advice } = reason
   return [{ code: 'rtt-unmeasured', message, advice, isUnmeasured: true }, ...others]

@@ -31,8 +31,9 @@ import type { FailureCounts } from '../failures/failed-runs.ts'
 import { MARGINS } from '../margins.ts'
 import { assessRun, findingOf, spoiledIn } from './assess-run.ts'
 import { commonFindings } from './common-findings.ts'
-import { heldExchange } from './held-exchange.ts'
+import { heldRows } from './held-table.ts'
 import { lostReports } from './lost-reports.ts'
+import { isBroken } from './share-row.ts'
 import { denyingIn, FULL_RUN_FAILURES, useOfRun } from './use-of-run.ts'
 
 type Runs = readonly RunRecord[]
@@ -54,6 +55,8 @@ export type ComparisonDesign = {
 /** One-sided levels at which a side misses clearly more, and perhaps more. The test is repeated after every block. */
 const ALPHA = { clear: 0.001, suspected: 0.01 }
 const RUNS_MIN = 4
+/** These deny a single run its pass. A comparison's rows show whether the candidate has them worse than its base. */
+const HABITS: readonly FindingKind[] = ['not-probing', 'not-probed']
 /** Beyond this multiple of the base's damaged or repeated deliveries, the candidate no longer merely shares its fault. */
 const WRONG_FACTOR_MAX = 10
 /** The number of the candidate's runs with a finding, beside none of the base's, that denies a ✓ without blaming the commit. */
@@ -125,12 +128,13 @@ function excusedKinds(sides: Sides<Runs>, missesMoreP: number): Sides<readonly F
 
 /** Missed crashes, failures to recover and findings of updates that both sides have alike. They leave the timings comparable, so they fail neither side. */
 function sharedKinds(sides: Sides<Runs>): FindingKind[] {
-  return FULL_RUN_FAILURES.filter((kind) => {
-    const rates = ratesOf(sides, { code: kind })
-    const { status } = attribute({ ...rates, isRelative: true })
-    const isAlike = status === 'known' || (status === 'fixed' && rates.candidate.failed > 0)
-    return kind !== 'saturated' && isAlike
-  })
+  return FULL_RUN_FAILURES.filter((kind) => kind !== 'saturated' && isShared(sides, kind))
+}
+
+function isShared(sides: Sides<Runs>, kind: FindingKind): boolean {
+  const rates = ratesOf(sides, { code: kind })
+  const { status } = attribute({ ...rates, isRelative: true })
+  return status === 'known' || (status === 'fixed' && rates.candidate.failed > 0)
 }
 
 /** The findings of the compared runs that deny the result a ✓. One that spoils metrics stands only if they are primary. */
@@ -139,10 +143,11 @@ export function findingsOfSides(
   { command, primary }: Omit<ComparisonDesign, 'isPaired'>,
 ): SideFinding[] {
   const shared = sharedKinds(sides)
+  const habits = HABITS.filter((kind) => isShared(sides, kind))
   const findings = Object.entries(sides).flatMap(([side, runs]): SideFinding[] => {
     const found = runs.map((record) => [
       ...denyingIn(record, command).filter(
-        (one) => !isOfMetrics(one) || affects(one, record, primary),
+        (one) => !habits.includes(one.code) && (!isOfMetrics(one) || affects(one, record, primary)),
       ),
       ...assessRun(record, shared),
     ])
@@ -161,6 +166,15 @@ export function findingsOfSides(
   })
   const isListed = ({ code }: Finding): boolean => findings.some((one) => one.code === code)
   findings.push(...newFindings(sides, command).filter((one) => !isListed(one)))
+  for (const { message } of commonFindings(
+    sides.base.map((run) => assessRun(run, habits)),
+    "the base's",
+  ))
+    findings.push({
+      code: 'shared-habit',
+      message: `${message}; the candidate does the same`,
+      advice: null,
+    })
   if (!shared.includes('crashes-missed')) findings.push(...missedCrashes(sides.candidate, primary))
   if (sides.base.some(printsOnlyIds) || !sides.candidate.some(printsOnlyIds)) return findings
   const message =
@@ -314,10 +328,10 @@ function silencedRuns({ base, candidate }: Sides<Runs>): [RunRecord, FailedRun][
 
 /** A comparison has a row for this. A search follows it as a failure, or skips the commit. */
 function unansweredRuns(sides: Sides<Runs>): [RunRecord, FailedRun][] {
-  const exchange = heldExchange(sides)
-  if (exchange?.state !== 'fewer' && exchange?.state !== 'other') return []
-  const detail = `${formatPercent(exchange.candidate)} of the requests got the usual reply, against ${formatPercent(exchange.base)}`
-  return sides.candidate.map((run) => [run, failure(run, 'convergence', 'lost replies', detail)])
+  const row = heldRows(sides).find(isBroken)
+  if (row === undefined) return []
+  const symptom = row.name === 'Requests answered' ? 'lost replies' : 'changed its probes'
+  return sides.candidate.map((run) => [run, failure(run, 'convergence', symptom, row.clause)])
 }
 
 function failure(

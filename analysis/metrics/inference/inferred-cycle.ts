@@ -54,6 +54,7 @@ export type Vantage = {
 
 export const PINGS_UNANSWERED = 'the pings could not be paired with their acks'
 export const NOT_ANSWERED = 'the requests that earlier runs have timed got no replies'
+export const NO_SUCH_PROBE = 'no request of the kind that was named as the probe got a reply'
 /** Fewer pairs of request and reply could be a coincidence. */
 export const PAIRS_MIN = 8
 export const UNPROVEN = 'replies echo nothing of their requests, and could belong to more than one'

@@ -9,6 +9,7 @@ import type { Message } from './pair-messages.ts'
 /** Undefined if the message lacks the field. */
 export type FieldValue = string | number | undefined
 export type Field = (message: Message) => FieldValue
+type Sized = Pick<Message, 'bytes'>
 
 const [HEAD_BYTES, TAIL_BYTES, WORDS_MAX, LABELS_MAX] = [256, 48, 16, 48]
 const SAMPLE_SIZE = 256
@@ -89,7 +90,7 @@ function wordField(prefix: string, word = `${WORD}+`): Field {
 }
 
 /** A field that has one value for sizes that differ by only a few bytes. */
-export function similarSize(messages: readonly Message[]): Field {
+export function similarSize(messages: readonly Sized[]): (message: Sized) => FieldValue {
   const sizes = [...new Set(messages.map(({ bytes }) => bytes))].sort((a, b) => a - b)
   const smallestSimilar = new Map<number, number>()
   for (const [at, size] of sizes.entries()) {

@@ -1,12 +1,14 @@
-/** What became of the requests of the timed kind. None is left out, unless its reply may be yet to come. */
+/** What became of the requests of one kind. None is left out, unless its reply may be yet to come. */
 import { median, quantile } from 'simple-statistics'
 import type { Outcomes } from '../../records/round-trip.ts'
 import {
-  type Inference,
+  type Cycles,
   NOT_ANSWERED,
   PAIRS_MIN,
   PINGS_UNANSWERED,
+  type RoundTrip,
   responseNs,
+  timedKind,
   UNPROVEN,
   unpairedIn,
 } from './inferred-cycle.ts'
@@ -18,31 +20,24 @@ import { replyTypesIn } from './reply-types.ts'
 /** A reply is due after this time, or after twice that of the slow ones. */
 const DUE_NS_MIN = 200e6
 
-/**
- * For the requests that were sent from `fromNs` until `toNs`. Packets have been read until `readNs`. Undefined if the messages
- * are one-way, such as heartbeats.
- */
-export function outcomesOf(
-  inference: Inference,
-  transfers: readonly Transfer[],
-  { fromNs, toNs, readNs }: Readonly<Record<'fromNs' | 'toNs' | 'readNs', number>>,
-): Outcomes | undefined {
-  const sentUntil = (untilNs: number) => (request: Transfer) =>
-    request.sentNs >= fromNs && request.sentNs < Math.min(toNs, untilNs)
-  if ('withheld' in inference)
-    return withoutPairs(inference.withheld, transfers, sentUntil(readNs - DUE_NS_MIN))
+/** The requests that were sent from `fromNs` until `toNs` count. Packets have been read until `readNs`. */
+export type Span = Readonly<Record<'fromNs' | 'toNs' | 'readNs', number>>
+
+/** For `unread` requests, neither a reply nor its absence can be shown. */
+export type Requests = {
+  readonly pairs: readonly RoundTrip[]
+  readonly unanswered: readonly Transfer[]
+  readonly unread: readonly Transfer[]
+}
+
+export function sentIn({ fromNs, toNs }: Span, untilNs = toNs): (one: Transfer) => boolean {
+  return ({ sentNs }) => sentNs >= fromNs && sentNs < Math.min(toNs, untilNs)
+}
+
+export function timedRequests(inference: Cycles, transfers: readonly Transfer[]): Requests {
   const { cycles, periodNs, undecided, unanswered } = inference
-  const replied = cycles.flatMap(({ request, reply }) =>
-    reply && reply.arrivesNs !== null ? { request, reply } : [],
-  )
-  const waitNs = 2 * quantile([0, ...replied.map(responseNs)], 0.95)
-  const isDue = sentUntil(readNs - Math.max(DUE_NS_MIN, waitNs))
-  // Counting the last slow replies, but not the requests that wait beside them, would understate the loss.
-  const isCounted = waitNs > DUE_NS_MIN ? isDue : sentUntil(toNs)
-  const pairs = replied.filter(({ request }) => isCounted(request))
-  const failed = cycles.flatMap(({ request, reply }) =>
-    reply && reply.arrivesNs !== null ? [] : request,
-  )
+  const pairs = timedKind(inference)
+  const failed = cycles.flatMap(({ request, reply }) => (reply ? [] : request))
   // Where only pairs were found, an unpaired message that looks like their requests may be one.
   const usual = pairs[pairs.length >> 1]?.request
   const isAlike = ({ bytes, method }: Transfer): boolean =>
@@ -51,35 +46,46 @@ export function outcomesOf(
     periodNs === null && unanswered === undefined
       ? unpairedIn(transfers, inference).filter(isAlike)
       : undecided
+  return { pairs, unanswered: [...failed, ...(unanswered ?? [])], unread }
+}
+
+export function outcomesOf({ pairs: all, unanswered, unread }: Requests, span: Span): Outcomes {
+  const replied = all.filter(({ reply }) => reply.arrivesNs !== null)
+  const lost = all.flatMap(({ request, reply }) => (reply.arrivesNs === null ? request : []))
+  const waitNs = 2 * quantile([0, ...replied.map(responseNs)], 0.95)
+  const isDue = sentIn(span, span.readNs - Math.max(DUE_NS_MIN, waitNs))
+  // Counting the last slow replies, but not the requests that wait beside them, would understate the loss.
+  const isCounted = waitNs > DUE_NS_MIN ? isDue : sentIn(span)
+  const pairs = replied.filter(({ request }) => isCounted(request))
   const typeOf = replyTypesIn(pairs)
-  const described = pairs.map((pair) => {
-    const { status, bytes } = pair.reply
-    return { bytes, kind: { ...typeOf(pair), ...(status !== undefined && { status }) } }
-  })
+  const described = pairs.map((pair) => ({ bytes: pair.reply.bytes, kind: typeOf(pair) }))
   const byKind = Map.groupBy(described, ({ kind }) => JSON.stringify(kind))
+  const isEncrypted =
+    pairs.length > 0 &&
+    pairs[0]?.request.call === undefined &&
+    !described.some(({ kind: { type } }) => type.byte || type.words.length > 0)
   return {
-    replies: [...byKind.values()]
-      .sort((a, b) => b.length - a.length)
-      .map((alike) => ({
-        ...(alike[0] as (typeof described)[number]).kind,
-        bytes: Math.round(median(alike.map(({ bytes }) => bytes))),
-        count: alike.length,
-      })),
-    unanswered: [...failed, ...(unanswered ?? [])].filter(isDue).length,
+    replies: [...byKind.values()].map((alike) => ({
+      ...(alike[0] as (typeof described)[number]).kind,
+      bytes: Math.round(median(alike.map(({ bytes }) => bytes))),
+      count: alike.length,
+    })),
+    unanswered: [...lost, ...unanswered].filter(isDue).length,
     unread: unread.filter(isDue).length,
-    ...(usual?.call === undefined &&
-      !described.some(({ kind: { type } }) => type.byte || type.words.length > 0) && {
-        isEncrypted: true,
-      }),
+    ...(isEncrypted && { isEncrypted }),
   }
 }
 
-/** Without a pair, only a name or HTTP shows which messages are requests. Any other message that came back may be its reply. */
-function withoutPairs(
+/**
+ * Without a pair, only a name or HTTP shows which messages are requests. Any other message that came back may be its reply. Undefined
+ * if the messages are one-way, such as heartbeats.
+ */
+export function outcomesWithoutPairs(
   withheld: string,
   transfers: readonly Transfer[],
-  isDue: (request: Transfer) => boolean,
+  span: Span,
 ): Outcomes | undefined {
+  const isDue = sentIn(span, span.readNs - DUE_NS_MIN)
   // The messages of a stream may be heartbeats.
   const byCall = Map.groupBy(
     transfers.filter(({ method }) => method),

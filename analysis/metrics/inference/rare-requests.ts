@@ -54,7 +54,7 @@ export function rareRequestsOf(kind: TimedKind, transfers: readonly Transfer[]):
 }
 
 /** Gives each request the next message that comes back, and returns those that have one. */
-function pairPromptly(
+export function pairPromptly(
   traffic: Traffic,
   isRequest: (one: Message) => boolean,
   isReply: (one: Message) => boolean,

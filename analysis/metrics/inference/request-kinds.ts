@@ -1,30 +1,32 @@
-/** The response times of each kind of request, as a record stores them. A kind is described by its sizes, never by its payload. */
+/** The response times of each kind of request, as a record stores them beside its table of exchanges. */
 import { max, mean, median, sum } from 'simple-statistics'
-import type { RequestKind } from '../../records/round-trip.ts'
+import type { Exchange, RequestKind } from '../../records/round-trip.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { Ranked } from '../latency/ranked.ts'
 import { gapsOf } from './background-requests.ts'
 import { PAIRS_MIN, type RoundTrip } from './inferred-cycle.ts'
 import { isNamedProbe } from './message-names.ts'
-import { firstByteOf, sentBetween, Traffic, type Transfer } from './pair-messages.ts'
+import { sentBetween, Traffic, type Transfer } from './pair-messages.ts'
 
 export type ResponseTimes = Pick<
   RunRecord,
   'requestKinds' | 'unpairedShare' | 'otherRequests' | 'leftoverRequests'
 >
 
-export type PairedKind = Pick<RequestKind, 'transport'> & { readonly pairs: readonly RoundTrip[] }
-
 /** Writes that are further apart may be one-way messages on a lasting connection. */
 const CONVERSATION_NS_MAX = 1e9
 /** If both ends of a connection send requests, the server has about half of them. */
 const SERVER_SHARE_MAX = 0.9
 
-/** The first of `kinds` is that of the RTT. Empty if none of its requests was answered. */
-export function responseTimes(kinds: readonly PairedKind[], unpairedShare: number): ResponseTimes {
-  const [timed, ...rest] = kinds.map(summarize)
-  if (timed === undefined) return {}
-  const others = rest.filter((one) => one !== undefined)
+/** Empty if no timed request was answered. */
+export function responseTimes(
+  exchanges: readonly Exchange[],
+  unpairedShare: number,
+): ResponseTimes {
+  const [timed, ...others] = exchanges.flatMap(
+    ({ name, transport = 'udp', requestBytes = 0, rtt }) =>
+      rtt ? { name, transport, requestBytes, ...rtt, replyBytes: rtt.replyBytes ?? 0 } : [],
+  )
+  if (timed === undefined || !exchanges[0]?.isTimed || !exchanges[0].rtt) return {}
   const rare = others.filter(({ count }) => count < PAIRS_MIN)
   const otherRequests = others
     .filter((one) => !rare.includes(one))
@@ -72,24 +74,7 @@ export function withoutThirdSteps(unpaired: Transfer[], timed: readonly RoundTri
   return steps.size > timed.length / 2 ? unpaired.filter((one) => !steps.has(one)) : unpaired
 }
 
-function summarize({ transport, pairs }: PairedKind): RequestKind | undefined {
-  const rttsS = pairs.flatMap(({ request, reply: { arrivesNs } }) =>
-    arrivesNs === null ? [] : (arrivesNs - firstByteOf(request)) / 1e9,
-  )
-  if (rttsS.length === 0) return undefined
-  const ranked = new Ranked(Float64Array.from(rttsS).sort())
-  return {
-    transport,
-    requestBytes: Math.round(median(pairs.map(({ request }) => request.bytes))),
-    replyBytes: Math.round(median(pairs.map(({ reply }) => reply.bytes))),
-    count: rttsS.length,
-    p50: ranked.quantile(0.5),
-    tail: { p95: ranked.quantile(0.95), p99: ranked.quantile(0.99), max: max(rttsS) },
-    ...delayedAckIn(pairs),
-  }
-}
-
-function delayedAckIn(pairs: readonly RoundTrip[]): Pick<RequestKind, 'delayedAck'> {
+export function delayedAckIn(pairs: readonly RoundTrip[]): Pick<RequestKind, 'delayedAck'> {
   const waitNs = (...sides: (keyof RoundTrip)[]): number =>
     median(pairs.map((pair) => sum(sides.map((side) => pair[side].delayedAckNs ?? 0))))
   const p50 = waitNs('request', 'reply') / 1e9

@@ -1,38 +1,37 @@
 /** What to say about an inferred RTT that may not be that of the probes: what was timed, and what would help. */
 import { plural } from '../../formatting/format.ts'
-import type { Finding, FindingCode } from '../../records/findings/finding.ts'
+import type { Finding } from '../../records/findings/finding.ts'
 import type { RequestKind } from '../../records/round-trip.ts'
-import { kindName } from '../inference/match-kinds.ts'
 import { type ProbeDoubt, UNNAMED_REQUESTS_MIN } from '../inference/probe-doubts.ts'
 
-/** If the program itself answers the request, the figure is true of that request, so naming it is enough. */
-const REASONS: Readonly<Record<Exclude<ProbeDoubt, 'few'>, readonly [FindingCode, string]>> = {
-  quic: ['probe-unproven', "whose replies may be QUIC's own acknowledgements"],
-  receipt: ['probe-unproven', 'whose replies may be mere receipts: a larger message follows them'],
-  unpaired: ['timed-request', 'and other messages on their connections have no reply'],
-  relayed: ['timed-request', 'whose recipient first writes to another member'],
+const REASONS = {
+  quic: "whose replies may be QUIC's own acknowledgements",
+  receipt: 'whose replies may be mere receipts: a larger message follows them',
 }
 
+/** A kind without a telling name is in no doubt if it is the only one. */
 export function doubtFinding(
   doubt: ProbeDoubt,
   kinds: readonly RequestKind[] = [],
   durationS: number,
-): Finding {
-  if (doubt !== 'few') {
-    const [code, reason] = REASONS[doubt]
-    return {
-      code,
-      message: `the RTT is that of requests of ${kindName(kinds, 0)}, ${reason}`,
-      advice:
-        "To time the probes, log each one's RTT, and give an adapter patterns.rtt. swimbench doctor --save finds such a line.",
-    }
+): Finding | undefined {
+  const { name = 'one kind of request', count = 1 } = kinds[0] ?? {}
+  const confirm = `If these are the probes, add --probe '${name}'.`
+  if (doubt === 'unnamed') {
+    const message = `swimbench took ${name} for the probe; --probe NAME times another exchange`
+    return kinds.length > 1 ? { code: 'timed-request', message, advice: null } : undefined
   }
-  const count = kinds[0]?.count ?? 1
+  if (doubt !== 'few')
+    return {
+      code: 'probe-unproven',
+      message: `the RTT is that of ${name}, ${REASONS[doubt]}`,
+      advice: `${confirm} Otherwise log each probe's RTT, and give an adapter patterns.rtt. swimbench doctor --save finds such a line.`,
+    }
   // Twice the minimum, in round tens of seconds.
   const neededS = 10 * Math.ceil((2 * UNNAMED_REQUESTS_MIN * durationS) / count / 10)
   return {
     code: 'few-requests',
-    message: `the RTT is that of only ${plural(count, 'request')} of ${kindName(kinds, 0)}, which may not be the probes`,
-    advice: `For enough of them, use --duration ${neededS}s.`,
+    message: `the RTT is that of only ${plural(count, 'request')} of ${name}, which may not be the probes`,
+    advice: `For enough of them, use --duration ${neededS}s. ${confirm}`,
   }
 }

@@ -1,6 +1,6 @@
-/** Counts and words the outcomes of a run's timed requests. */
+/** Counts and words the outcomes of one kind of request. */
 import { sum } from 'simple-statistics'
-import type { Outcomes } from '../../records/round-trip.ts'
+import type { Exchange, Outcomes } from '../../records/round-trip.ts'
 
 type Reply = Outcomes['replies'][number]
 
@@ -15,6 +15,12 @@ export function requestsIn({ replies, unanswered, unread }: Outcomes): number {
 /** The most frequent comes first. */
 export function errorsIn(outcomes: Outcomes | undefined): Reply[] {
   return outcomes?.replies.filter(({ status }) => status !== undefined) ?? []
+}
+
+/** Absent without requests. */
+export function answeredShareOf(outcomes: Outcomes): Pick<Exchange, 'answeredShare'> {
+  const [requests, answered] = [requestsIn(outcomes), countOf(outcomes.replies)]
+  return requests > 0 ? { answeredShare: (answered - countOf(errorsIn(outcomes))) / requests } : {}
 }
 
 /** Such as `HTTP 500`, `“ack” (10 B)` or `a reply of 8 B`. */

@@ -1,6 +1,6 @@
-/** Reads the path and the status from HTTP/2's compressed headers (RFC 7541). All other values are skipped. */
+/** Reads the path, the content type and the status from HTTP/2's compressed headers (RFC 7541). All other values are skipped. */
 
-const NAMES = [':path', ':status', 'grpc-status'] as const
+const NAMES = [':path', ':status', 'content-type', 'grpc-status'] as const
 export type Headers = Partial<Record<(typeof NAMES)[number], string>>
 
 /** Undefined for a field of any other name. */
@@ -13,6 +13,8 @@ const STATIC_TABLE: readonly Field[] = [
   ...['/', '/index.html'].map((value): Field => ({ name: ':path', value })),
   ...Array<Field>(2),
   ...'200 204 206 304 400 404 500'.split(' ').map((value): Field => ({ name: ':status', value })),
+  ...Array<Field>(16),
+  { name: 'content-type', value: '' },
 ]
 /** Indexes count from the newest field, so keeping more than the sender does is harmless. A table of 64 KiB has room for these. */
 const DYNAMIC_FIELDS_MAX = 2048

@@ -1,6 +1,6 @@
 /**
- * Finds the messages of an HTTP/2 connection from its frame headers (RFC 9113). Only HEADERS and DATA frames belong to one. In a
- * gRPC stream, each of gRPC's messages counts by itself.
+ * Finds the messages of an HTTP/2 connection from its frame headers (RFC 9113). Only HEADERS, DATA and a server's reset
+ * belong to one. In a gRPC stream, each of gRPC's messages counts by itself.
  */
 import { getOrInsert } from '../../records/get-or-insert.ts'
 import { matchesText } from '../ascii.ts'
@@ -22,12 +22,16 @@ type Stream = {
   readonly method: string
   /** The bytes that the current gRPC message still lacks. Undefined before the first. */
   missingBytes: number | undefined
+  /** It is a gRPC response, whose status has not come yet. */
+  lacksStatus?: boolean
+  hasEnded?: boolean
 }
 
 const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'
 const HEADER_BYTES = 9
-const [DATA, HEADERS, SETTINGS, PING, CONTINUATION] = [0, 1, 4, 6, 9]
-const [END_HEADERS, PADDED, HAS_PRIORITY] = [4, 8, 32]
+const [DATA, HEADERS, RST_STREAM, SETTINGS, PING, CONTINUATION] = [0, 1, 3, 4, 6, 9]
+const [END_STREAM, END_HEADERS, PADDED, HAS_PRIORITY] = [1, 4, 8, 32]
+const [RESET, NO_STATUS] = ['stream reset', 'no gRPC status']
 const [PRIORITY_BYTES, SETTING_BYTES, PING_BYTES] = [5, 6, 8]
 /** A byte that says whether the message is compressed, and its length. */
 const GRPC_PREFIX_BYTES = 5
@@ -106,20 +110,34 @@ class Direction {
   }
 
   #partOf(frame: Frame, body: Uint8Array): Omit<MessagePart, 'call' | 'length'> | undefined {
-    const stream = this.#streams.get(frame.stream)
+    const known = this.#streams.get(frame.stream)
     if (frame.type === DATA) return this.#dataPart(frame, body)
+    if (frame.type === RST_STREAM) {
+      // A client may cancel its request, and a server may reset a stream after its whole response.
+      if (known?.method || known?.hasEnded) return undefined
+      return {
+        ...(known ? { content: '' } : beginning(this.#openStream(frame, ''))),
+        status: RESET,
+      }
+    }
     if (frame.type !== HEADERS && frame.type !== CONTINUATION) return undefined
     const isWhole = frame.type === HEADERS && frame.flags & END_HEADERS
     if (!isWhole) this.#headers = new HeaderReader()
     const headers = isWhole ? this.#headers.read(headerBlock(frame, body)) : {}
-    const status = errorStatus(headers[':status'], headers['grpc-status'])
+    const stream = known ?? this.#openStream(frame, headers[':status'] ? '' : headers[':path'])
+    const error = errorStatus(headers[':status'], headers['grpc-status'])
+    const isGrpc = stream.method === '' && headers['content-type']?.startsWith('application/grpc')
+    const owesStatus = isWhole && !error && (stream.lacksStatus || isGrpc)
+    const wasMarked = stream.lacksStatus ? '' : undefined
+    stream.lacksStatus = Boolean(owesStatus) && headers['grpc-status'] === undefined
+    stream.hasEnded ||= (frame.flags & END_STREAM) !== 0
+    // Headers alone are an error, until a message or the status follows them.
+    const status = error ?? (stream.lacksStatus ? NO_STATUS : wasMarked)
     // A second block has the trailers.
-    if (stream !== undefined) return { content: '', status }
-    const path = headers[':status'] === undefined ? headers[':path'] : ''
-    return { ...beginning(this.#openStream(frame, path)), status }
+    return { ...(known ? { content: '' } : beginning(stream)), status }
   }
 
-  #dataPart(frame: Frame, body: Uint8Array): Pick<MessagePart, 'method' | 'content'> {
+  #dataPart(frame: Frame, body: Uint8Array): Omit<MessagePart, 'call' | 'length'> {
     const known = this.#streams.get(frame.stream)
     const stream = known ?? this.#openStream(frame)
     const isGrpcStart =
@@ -128,7 +146,10 @@ class Direction {
     if (isGrpcStart) stream.missingBytes = GRPC_PREFIX_BYTES + uint32(body, 1)
     if (stream.missingBytes) stream.missingBytes = Math.max(0, stream.missingBytes - frame.length)
     const content = excerptOf(body.subarray(isGrpcStart ? GRPC_PREFIX_BYTES : 0))
-    return begins ? beginning(stream, content) : { content }
+    stream.hasEnded = (frame.flags & END_STREAM) !== 0
+    const part = begins ? beginning(stream, content) : { content }
+    if (stream.lacksStatus && stream.hasEnded) return { ...part, status: NO_STATUS }
+    return stream.lacksStatus && !begins ? { ...part, status: '' } : part
   }
 
   #openStream({ stream }: Frame, path = UNKNOWN_PATH): Stream {

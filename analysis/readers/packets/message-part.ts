@@ -6,7 +6,7 @@ export type MessagePart = {
   readonly call: number
   /** Set if the part begins a message: what a request asks for, such as a path. It is empty for a response. */
   readonly method?: string | undefined
-  /** Set if the part makes its response an error, such as `HTTP 500`. */
+  /** Set if the part makes its response an error, such as `HTTP 500`. An empty one withdraws that of an earlier part. */
   readonly status?: string | undefined
   readonly length: number
   /** An excerpt. */

@@ -47,7 +47,10 @@ export const RESULT_KINDS = {
   'cost-not-profiled': ofSwimbench('The functions behind a change could not be found', DETAILS_ONLY),
 
   // The runs and samples of a comparison
-  'requests-unjudged': ofSwimbench('The candidate has another type of reply, is timed by another request, or no longer answers a rarer one'),
+  'requests-unjudged': ofSwimbench('The candidate has another type of reply, has lost its echo, probes far less or fewer members, or is timed by another request'),
+  'shared-habit': ofSubject('Both sides get errors, form a star, or have a member that does not probe or is not probed', SCOPE),
+  'exchanges-changed': ofSubject('An untimed exchange is new, renamed, rarer or gone', SCOPE),
+  'probe-chosen': ofSwimbench('The runs were timed by one of several kinds of request, none of which calls itself a probe', SCOPE),
   'unreadable-sample': ofUser('A sample or a stored run could not be read, and was left out', DENIES, { storedAs: ['unreadable-record'] }),
   'runs-left-out': ofUser('Runs with other settings were left out', METHOD_NOTE),
   'numbers-as-runs': ofUser('Each number was taken for one run, or each side is one recording', LIMIT),

@@ -17,6 +17,7 @@ import {
   distributionChart,
   tailChart,
 } from './distribution.ts'
+import { memberLinksChart } from './member-links.ts'
 import { memberViewsChart } from './member-views.ts'
 import { messageLoadChart } from './message-load.ts'
 import { resourcesChart } from './resources.ts'
@@ -75,6 +76,7 @@ export function runCharts(
           probeTimeoutS: typeof probeTimeoutS === 'number' ? probeTimeoutS : undefined,
         })),
     segmentsChart(record),
+    memberLinksChart(record),
     detectionChart(record),
     ...(changes.length === 0
       ? []

@@ -65,8 +65,8 @@ export function rttNumbers(record: RunRecord): HeadlineNumber[] {
     ...HEADLINE_PERCENTILES.map((name) => percentile(record, rtt, name)),
     minor(numberOf('RTT max', formatDuration(rtt.max))),
     minor(numberOf('Jitter', formatDuration(rtt.jitter), 'standard deviation of RTT')),
-    ...requestNumbers(record),
-    ...outcomeNumbers(record),
+    ...timedNumbers(record),
+    ...(record.exchanges ? [] : [...otherKindNumbers(record), ...outcomeNumbers(record)]),
     ...packetRttNumbers(record).map(minor),
     ...sourceNumbers(record),
   ]
@@ -93,25 +93,17 @@ function unknownRtt({
   ]
 }
 
-/** Says which requests an inferred RTT is of, and gives a row to each other kind. */
-function requestNumbers(record: RunRecord): HeadlineNumber[] {
-  const { rtt, requestKinds: kinds, unpairedShare = 0 } = record
-  if (kinds === undefined) return formerRequestNumbers(record)
-  const pairing = record.recognizedFormat
-    ? `recognized as ${record.recognizedFormat}`
-    : `${formatPercent(unpairedShare)} of messages unpaired`
-  return kinds.map((kind, at) =>
-    at === 0
-      ? numberOf(
-          record.recognizedFormat ? 'Probes timed' : 'Requests timed',
-          formatCount(rtt?.count ?? 0),
-          `of ${kindName(kinds, at)}; ${pairing}`,
-        )
-      : otherKindNumber(kind, kindName(kinds, at)),
-  )
+/** Says which requests an inferred RTT is of. */
+function timedNumbers(record: RunRecord): HeadlineNumber[] {
+  const { rtt, requestKinds: kinds, recognizedFormat } = record
+  if (kinds === undefined) return []
+  const count = formatCount(rtt?.count ?? 0)
+  return recognizedFormat
+    ? [numberOf('Probes timed', count, `recognized as ${recognizedFormat}`)]
+    : [numberOf('Requests timed', count, `of ${kindName(kinds, 0)}`)]
 }
 
-/** The requests that got no reply or an error. */
+/** The requests that got no reply or an error, in a record without a table of exchanges. */
 function outcomeNumbers({ outcomes }: RunRecord): HeadlineNumber[] {
   if (outcomes === undefined) return []
   const errors = errorsIn(outcomes)
@@ -133,11 +125,8 @@ function outcomeNumbers({ outcomes }: RunRecord): HeadlineNumber[] {
   ]
 }
 
-/** Records of 0.10.0 have only these fields. */
-function formerRequestNumbers({
-  otherRequests = [],
-  leftoverRequests,
-}: RunRecord): HeadlineNumber[] {
+/** In a record without a table of exchanges. */
+function otherKindNumbers({ otherRequests = [], leftoverRequests }: RunRecord): HeadlineNumber[] {
   const kinds = otherRequests.map((kind) => otherKindNumber(kind, `${kind.requestBytes} B`))
   if (leftoverRequests === undefined) return kinds
   const { count, max } = leftoverRequests

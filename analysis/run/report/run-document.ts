@@ -29,6 +29,7 @@ import { runCharts } from '../charts/run-charts.ts'
 import { agentTable } from './agent-table.ts'
 import { bareRttText } from './bare-rtt-text.ts'
 import { detectionTableBlocks, falsePositiveBlocks, timedLineFacts } from './detection-blocks.ts'
+import { areExchangesTelling, exchangeBlocks } from './exchange-blocks.ts'
 import { headlineGroups, headlineNumbers } from './headline-numbers.ts'
 import { hostsPart } from './hosts-part.ts'
 import { latencyTable } from './latency-table.ts'
@@ -89,6 +90,7 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
   const hasCrashes = record.detection.length > 0
   const showsRtt = headlineGroups(record).includes('rtt')
   const isSteady = record.faults.length === 0
+  const showsExchanges = showsRtt && isSteady && areExchangesTelling(record)
   // After a crash the slowest probes are those to the dead member, which need no explanation.
   const slowText = hasCrashes ? undefined : textOf(leadingCauses(record), causeAdvice(record))
   const latency = part('detail', 'latency', 'Round-trip time', [
@@ -105,6 +107,7 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
     ...(showsRtt ? typicalBlocks(record) : []),
     showsRtt ? slowText : undefined,
     { kind: 'numbers', numbers: headline },
+    ...(showsExchanges ? exchangeBlocks(record) : []),
     timedLineFacts(record),
     thresholdTable(record),
     thresholdAssumptions(record),
@@ -120,6 +123,10 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
     isSteady && slowest ? { ...slowest, isOpen: true } : undefined,
     ...mainCharts.slice(1).map((chart) => chartsOf([chart])),
     isSteady ? latency : undefined,
+    part('detail', 'exchanges', 'Exchanges', [
+      ...(showsExchanges ? [] : exchangeBlocks(record)),
+      chartsOf(chartsWithId('member-links')),
+    ]),
     hasCrashes ? detection : undefined,
     part('detail', 'views', 'Membership views', [
       chartsOf(chartsWithId('cluster-size', 'member-views')),

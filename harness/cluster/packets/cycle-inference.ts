@@ -9,28 +9,39 @@ import {
   type Inference,
   type InferredCycle,
   kindsOf,
+  NO_SUCH_PROBE,
   PAIRS_MIN,
   timedKind,
   unpairedIn,
 } from '../../../analysis/metrics/inference/inferred-cycle.ts'
 import { withKnownProbes } from '../../../analysis/metrics/inference/known-probes.ts'
 import { isNamedProbe } from '../../../analysis/metrics/inference/message-names.ts'
-import { outcomesOf } from '../../../analysis/metrics/inference/outcomes.ts'
+import { outcomesWithoutPairs } from '../../../analysis/metrics/inference/outcomes.ts'
 import { firstByteOf } from '../../../analysis/metrics/inference/pair-messages.ts'
 import { doubtAbout, type ProbeDoubt } from '../../../analysis/metrics/inference/probe-doubts.ts'
 import { rareRequests } from '../../../analysis/metrics/inference/rare-requests.ts'
 import {
   conversationsIn,
   isLongPollBackwards,
-  type ResponseTimes,
-  responseTimes,
   withoutThirdSteps,
 } from '../../../analysis/metrics/inference/request-kinds.ts'
-import { timesKind, withTimedKind } from '../../../analysis/metrics/inference/timed-kind.ts'
+import {
+  kindNamed,
+  timesKind,
+  timing,
+  withTimedKind,
+} from '../../../analysis/metrics/inference/timed-kind.ts'
 import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'
-import type { Outcomes, RttAssumption, TimedKind } from '../../../analysis/records/round-trip.ts'
+import {
+  type Exchange,
+  type Outcomes,
+  outcomes,
+  type RttAssumption,
+  type TimedKind,
+} from '../../../analysis/records/round-trip.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ObservedCycle } from '../telemetry/cycle-spans.ts'
+import { type Analysis, ExchangeTable } from './exchange-table.ts'
 import { TransferLog } from './transfer-log.ts'
 import { betweenMembers, inferBetweenMembers } from './unknown-senders.ts'
 
@@ -45,13 +56,8 @@ export type ClosedCycle = ObservedCycle & {
   readonly replacesEarlier?: true
 }
 
-/** What was inferred from the messages of one transport. */
-type Analysis = {
-  readonly transport: 'udp' | 'tcp'
-  readonly transfers: readonly Transfer[]
-  readonly inference: Inference
-  readonly hasUnknownSenders: boolean
-}
+/** The kind of request to time: the name that the user gave, or the kind that an earlier run chose. */
+export type Choice = string | TimedKind
 
 const PACKETS_ENDED =
   'the members fell silent, or the machine was too busy to read their packets in time'
@@ -73,10 +79,10 @@ export class CycleInference {
   withheld = TOO_FEW_MESSAGES
   /** These three are from the last analysis that gave cycles, which had the most messages to go by. */
   assumptions: ReadonlySet<RttAssumption> = new Set()
-  responseTimes: ResponseTimes = {}
+  unpairedShare = 0
   doubt: ProbeDoubt | undefined
-  /** Also without an RTT. Undefined if the members send no requests, or if a decoder pairs them. */
-  outcomes: Outcomes | undefined
+  #unpairedOutcomes: Outcomes | undefined
+  #table: ExchangeTable | undefined
   readonly #log = new TransferLog()
   /** By prober: how many cycles were reported, and when the last one began. */
   readonly #reported = new Map<string, { readonly count: number; readonly sentNs: number }>()
@@ -93,9 +99,9 @@ export class CycleInference {
   #decodedAcksNs: RecentMap<number, number> | undefined
 
   readonly #everyNs: number
-  readonly #choice: TimedKind | undefined
+  readonly #choice: Choice | undefined
 
-  constructor(isUnwatched = false, choice?: TimedKind) {
+  constructor(isUnwatched = false, choice?: Choice) {
     this.#choice = choice
     this.#everyNs = isUnwatched ? UNWATCHED_EVERY_NS : EVERY_NS
   }
@@ -108,9 +114,25 @@ export class CycleInference {
     return this.#covered.untilNs >= this.#firstNs ? 1 : 0
   }
 
-  /** Leaves the time until now out of `coverage`. */
+  /**
+   * The table up to the last analysis, and what became of the timed requests, also without an RTT. Those outcomes are undefined
+   * if the members send no requests, or if a decoder pairs them.
+   */
+  count(): { exchanges: Exchange[]; outcomes: Outcomes | undefined } {
+    const exchanges = this.#table?.exchanges ?? []
+    const timed = exchanges.find(({ isTimed }) => isTimed)
+    if (this.#decodedAcksNs !== undefined) return { exchanges, outcomes: undefined }
+    return { exchanges, outcomes: timed ? outcomes.parse(timed) : this.#unpairedOutcomes }
+  }
+
+  /** Leaves the time until now out of `coverage` and the table. */
   restartCoverage(nowNs: number): void {
     this.#firstNs = nowNs
+    this.#table = undefined
+    this.#forgetCycles()
+  }
+
+  #forgetCycles(): void {
     this.#answeredNs = []
     this.#covered = { ns: 0, untilNs: Number.NEGATIVE_INFINITY }
   }
@@ -128,7 +150,7 @@ export class CycleInference {
     return true
   }
 
-  /** From now on, `analyze` returns no cycles, and only keeps `responseTimes` up to date. */
+  /** From now on, `analyze` returns no cycles, and only keeps the table up to date. */
   addDecoded({ transit, ack, answer }: ObservedCycle): void {
     this.#decodedAcksNs ??= new RecentMap(BACKLOG_MESSAGES_MAX)
     if (ack && answer?.by === 'target') this.#decodedAcksNs.set(transit.sentNs, ack.sentNs)
@@ -141,18 +163,17 @@ export class CycleInference {
     this.#log.trim(nowNs - KEPT_NS, Math.max(KEPT_MESSAGES, withOverlap))
     this.#lastAnalysis = { atNs: nowNs, count: this.#log.count }
     const isMeasured = ({ sentNs }: Transfer): boolean => sentNs >= this.#firstNs && sentNs < nowNs
-    if (this.#decodedAcksNs !== undefined) {
-      this.responseTimes = responseTimesIn(this.#inferBesideDecoded(nowNs, memberAt), isMeasured)
-      this.outcomes = undefined
-      return []
-    }
-    const [analysis, beside] = this.#inferBothTransports(nowNs, memberAt)
-    const { inference, transfers, hasUnknownSenders, transport } = analysis
-    if ('cycles' in inference || !this.outcomes?.replies.length) {
-      const measured = { fromNs: this.#firstNs, toNs: nowNs, readNs: this.#readUntilNs }
-      this.outcomes = outcomesOf(inference, transfers, measured)
-    }
+    const now = { toNs: nowNs, readNs: this.#readUntilNs }
+    const analyses = this.#decodedAcksNs
+      ? this.#inferBesideDecoded(nowNs, memberAt)
+      : this.#inferBothTransports(nowNs, memberAt)
+    this.#openTable.take(analyses, now, memberAt)
+    const [{ inference, transfers, hasUnknownSenders, transport }] = analyses
+    if ('cycles' in inference) this.unpairedShare = unpairedShareIn(analyses, isMeasured)
+    if (this.#decodedAcksNs !== undefined) return []
     if ('withheld' in inference) {
+      const span = { ...now, fromNs: this.#firstNs }
+      this.#unpairedOutcomes = outcomesWithoutPairs(inference.withheld, transfers, span)
       this.withheld = inference.withheld
       return []
     }
@@ -163,13 +184,14 @@ export class CycleInference {
     const isReplacement = this.#contradictsEarlier(inference, sinceNs)
     if (isReplacement) {
       this.#reported.clear()
-      this.restartCoverage(this.#firstNs)
+      this.#forgetCycles()
     }
     const timed = timedKind(inference).filter(({ request }) => isMeasured(request))
     this.#answeredNs = timed.map(({ request }) => request.sentNs)
-    this.doubt = doubtAbout(timed, transfers)
-    this.responseTimes = responseTimesIn([analysis, beside], isMeasured)
-    this.assumptions = new Set(assumptionsOf(inference, this.responseTimes.unpairedShare))
+    const isUsers = typeof this.#choice === 'string'
+    this.doubt = isUsers ? undefined : doubtAbout(timed, transfers)
+    const assumed = assumptionsOf(inference, this.unpairedShare)
+    this.assumptions = new Set(isUsers ? assumed.filter((one) => one === 'reply') : assumed)
     const fromNs = Math.max(this.#firstNs, this.#covered.untilNs, sinceNs)
     const untilNs = Math.min(nowNs, seenUntil(transfers))
     if (untilNs < nowNs) this.withheld = PACKETS_ENDED
@@ -199,19 +221,39 @@ export class CycleInference {
     )
   }
 
+  get #openTable(): ExchangeTable {
+    this.#table ??= new ExchangeTable(this.#firstNs)
+    return this.#table
+  }
+
   /**
    * The transport of the RTT comes first. Members that answer datagrams probe with them, even if their state syncs over TCP
    * are busier, unless only those call themselves pings.
    */
-  #inferBothTransports(nowNs: number, memberAt: MemberAt): [Analysis, Analysis] {
+  #inferBothTransports(nowNs: number, memberAt: MemberAt): [Analysis, ...Analysis[]] {
     const udp = this.#infer('udp', nowNs, memberAt)
     const tcp = this.#infer('tcp', nowNs, memberAt)
     const pingsOverTcp = hasPings(tcp.transfers) && !hasPings(udp.transfers)
     const choice = this.#choice
+    if (typeof choice === 'string') return this.#withProbe(choice, udp, tcp)
     const isChosen = choice?.transport === 'tcp' && timesKind(tcp.inference, choice)
     const isOverTcp =
       isChosen || pingsOverTcp || ('withheld' in udp.inference && this.#log.transport === 'tcp')
     return isOverTcp ? [tcp, udp] : [udp, withConversations(tcp)]
+  }
+
+  /** No other kind is timed in place of the one that the user has named. */
+  #withProbe(probe: string, udp: Analysis, tcp: Analysis): [Analysis, ...Analysis[]] {
+    const beside = withConversations(tcp)
+    for (const [one, other] of [
+      [udp, beside],
+      [tcp, udp],
+      [beside, udp],
+    ] as const) {
+      const kind = kindNamed(probe, one.transport, this.#openTable.kindsIn(one))
+      if (kind) return [{ ...one, inference: timing(kind, one.inference) }, other]
+    }
+    return [{ ...udp, transfers: [], inference: { withheld: NO_SUCH_PROBE } }, udp, beside]
   }
 
   #inferBesideDecoded(nowNs: number, memberAt: MemberAt): [Analysis, Analysis] {
@@ -233,7 +275,8 @@ export class CycleInference {
     const choice = this.#choice
     const warm = analysis.transfers.filter(({ sentNs }) => sentNs >= this.#firstNs)
     let { inference } = analysis
-    if (choice?.transport === transport) inference = withTimedKind(inference, warm, choice)
+    if (typeof choice === 'object' && choice.transport === transport)
+      inference = withTimedKind(inference, warm, choice, this.#openTable.kindsIn(analysis))
     const rare = 'withheld' in inference ? rareRequests(warm) : []
     return { ...analysis, inference: rare.length > 0 ? answeredOnly(rare) : inference }
   }
@@ -275,26 +318,17 @@ function withConversations(analysis: Analysis): Analysis {
   return { ...analysis, inference, transfers: [...others, ...conversations.flatMap(Object.values)] }
 }
 
-function responseTimesIn(
+function unpairedShareIn(
   analyses: readonly Analysis[],
   isMeasured: (message: Transfer) => boolean,
-): ResponseTimes {
-  const kinds = analyses.flatMap(({ transport, inference }) =>
-    kindsOf(inference).map((all) => ({
-      transport,
-      pairs: all.filter(({ request }) => isMeasured(request)),
-    })),
-  )
+): number {
   const messages = analyses.flatMap(({ transfers }) => transfers)
   const unpaired = analyses.flatMap(({ transfers, inference }) =>
     withoutThirdSteps(unpairedIn(transfers, inference), kindsOf(inference)[0] ?? []),
   )
-  const backwards = kinds.slice(1).filter(({ pairs }) => isLongPollBackwards(pairs))
-  const polls = backwards.flatMap(({ pairs }) => pairs.flatMap(Object.values))
-  return responseTimes(
-    kinds.filter((kind) => !backwards.includes(kind)),
-    [...unpaired, ...polls].filter(isMeasured).length / messages.filter(isMeasured).length,
-  )
+  const others = analyses.flatMap(({ inference }) => kindsOf(inference).slice(1))
+  const polls = others.filter(isLongPollBackwards).flat().flatMap(Object.values)
+  return [...unpaired, ...polls].filter(isMeasured).length / messages.filter(isMeasured).length
 }
 
 function echoedCount({ inference }: Analysis): number {

@@ -6,16 +6,20 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { NO_RHYTHM, type Rhythm, withBatch } from '../../../analysis/metrics/detection/rhythm.ts'
 import type { ProbeDoubt } from '../../../analysis/metrics/inference/probe-doubts.ts'
-import type { ResponseTimes } from '../../../analysis/metrics/inference/request-kinds.ts'
+import {
+  type ResponseTimes,
+  responseTimes,
+} from '../../../analysis/metrics/inference/request-kinds.ts'
 import type { Decoder } from '../../../analysis/readers/decoders/decoder.ts'
 import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
 import {
+  type Exchange as ExchangeRow,
   isBetterSource,
+  KNOWN_PROBE,
   type Outcomes,
   type RttAssumption,
   type RttSource,
-  type TimedKind,
 } from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
@@ -26,7 +30,7 @@ import type { ReceivedEvent, ReceivedProbes } from '../members/member-rows.ts'
 import { cycleSpans, type ObservedCycle } from '../telemetry/cycle-spans.ts'
 import type { SpanExporter } from '../telemetry/span-exporter.ts'
 import { AnalysisPace, ownTurn } from './analysis-pace.ts'
-import { CycleInference, type MemberAt } from './cycle-inference.ts'
+import { type Choice, CycleInference, type MemberAt } from './cycle-inference.ts'
 import { type DecodedCycle, EmbeddedMemberlist } from './embedded-memberlist.ts'
 import { PacketRtt } from './packet-rtt.ts'
 import type { PacketStatistics } from './packet-statistics.ts'
@@ -41,7 +45,7 @@ export type LiveObserverOptions = {
   /** Whether to infer cycles when there is no other source. Default: true. */
   readonly infers?: boolean
   /** Without it, the inference chooses the kind of request to time. */
-  readonly timedChoice?: TimedKind | undefined
+  readonly timedChoice?: Choice | undefined
   /** Nothing shows the cycles while the cluster runs, so they may wait for the `catchUp` that follows the measurement. */
   readonly isUnwatched?: boolean
   /** The members run on other machines. */
@@ -64,6 +68,9 @@ const SHARED_PACE = new AnalysisPace(nowNs)
 export class LiveObserver {
   /** The timing of each host's outgoing packets (on loopback, each member's), as of the last `catchUp`. Undefined if no packet was seen. */
   sendRhythms: ReadonlyMap<string, Rhythm> | undefined
+  /** The name of the exchange that the user wants timed. Any but that of known probes can only be inferred. */
+  readonly probe: string | undefined
+  readonly bestSource: RttSource
   readonly #rhythms = new Map<string, Rhythm>()
   readonly #ip = new IpReader()
   readonly #options: LiveObserverOptions
@@ -83,17 +90,20 @@ export class LiveObserver {
   #hasCaughtUp = false
   #isCatchingUp = false
   #isReporting = true
-  #responseTimes: ResponseTimes | undefined
-  #outcomes: Outcomes | undefined
+  #counted: ReturnType<CycleInference['count']> | undefined
   #listener: (event: ReceivedEvent) => void = () => {}
   #memberAt: MemberAt = () => undefined
 
   constructor(options: LiveObserverOptions, pace = SHARED_PACE) {
     this.#pace = pace
     this.#options = options
-    const { decoder, isOurs, infers = true, bestSource = 'events' } = options
+    const { decoder, isOurs, infers = true, timedChoice } = options
+    this.probe = infers && typeof timedChoice === 'string' ? timedChoice : undefined
+    const isKnownProbe = (this.probe ?? KNOWN_PROBE) === KNOWN_PROBE
+    const bestSource = isKnownProbe ? (options.bestSource ?? 'events') : 'inferred'
+    this.bestSource = bestSource
     if (isOurs && bestSource === 'events') this.#source = 'events'
-    else if (infers) this.#inference = new CycleInference(options.isUnwatched, options.timedChoice)
+    else if (infers) this.#inference = new CycleInference(options.isUnwatched, timedChoice)
     if (this.#inference !== undefined && decoder === undefined && bestSource !== 'inferred')
       this.#embedded = new EmbeddedMemberlist((host) => this.#memberAt(host))
     this.#observer =
@@ -154,20 +164,24 @@ export class LiveObserver {
     return this.source === 'inferred' ? this.#inference?.doubt : undefined
   }
 
-  /** As of the last `catchUp` after the warm-up, because members go on sending while they are stopped. Empty unless the RTT is inferred or its format recognized. */
+  /** As of the last `catchUp` after the warm-up, because members go on sending while they are stopped. */
+  get exchanges(): ExchangeRow[] {
+    return this.#counted?.exchanges ?? []
+  }
+
+  /** Empty unless the RTT is inferred or its format recognized. */
   get responseTimes(): ResponseTimes {
     return this.source === 'inferred' || this.recognizedFormat
-      ? (this.#responseTimes ?? this.#inference?.responseTimes ?? {})
+      ? responseTimes(this.exchanges, this.#inference?.unpairedShare ?? 0)
       : {}
   }
 
-  /** As of the same moment. A decoder and the members' events count the probes themselves, whereas a log has only the answered ones. */
+  /** A decoder and the members' events count the probes themselves, whereas a log has only the answered ones. */
   get outcomes(): Outcomes | undefined {
     if (this.#source === 'decoder' || this.#source === 'events') return undefined
-    const isSound = this.#outcomes?.unread === 0 && this.#inference?.doubt === undefined
-    return this.#source !== 'log' || (isSound && this.#outcomes?.replies.length)
-      ? this.#outcomes
-      : undefined
+    const { outcomes } = this.#counted ?? {}
+    const isSound = outcomes?.unread === 0 && (this.#inference?.doubt ?? 'unnamed') === 'unnamed'
+    return this.#source !== 'log' || (isSound && outcomes?.replies.length) ? outcomes : undefined
   }
 
   /** Why there is no source, if inference was tried. */
@@ -226,10 +240,7 @@ export class LiveObserver {
     // The first report is asked for when the warm-up ends.
     if (!this.#hasCaughtUp) this.#inference?.restartCoverage(atNs)
     if (this.#hasCaughtUp || !this.#options.isUnwatched) this.#infer(atNs)
-    if (this.#hasCaughtUp) {
-      this.#responseTimes = this.#inference?.responseTimes
-      this.#outcomes = this.#inference?.outcomes
-    }
+    if (this.#hasCaughtUp) this.#counted = this.#inference?.count()
     this.#hasCaughtUp = true
   }
 
@@ -306,7 +317,7 @@ export class LiveObserver {
 
   /** Switches to this source if it is better than the current one. Returns whether its cycles count. */
   #acceptSource(source: RttSource): boolean {
-    if (isBetterSource(source, this.#options.bestSource ?? 'events')) return false
+    if (isBetterSource(source, this.bestSource)) return false
     if (isBetterSource(source, this.#source)) this.#source = source
     const needsPairs = this.#source === 'log' || this.#options.onExchange !== undefined
     if (!needsPairs || this.#observer !== undefined) {

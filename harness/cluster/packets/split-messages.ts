@@ -38,7 +38,7 @@ export function joined<Message extends Transfer>(first: Message, next: Transfer)
     arrivesNs: first.arrivesNs === null ? null : next.arrivesNs,
     bytes: first.bytes + next.bytes,
     content: joinExcerpts(first.content, next.content),
-    ...(next.status && { status: next.status }),
+    ...(next.status !== undefined && { status: next.status || undefined }),
     ...(delayedAckNs > 0 && { delayedAckNs }),
   }
 }

@@ -11,7 +11,8 @@ import { mayHideRise } from '../../../analysis/compare/tail/judge-tail.ts'
 import { type PairedRuns, tailPairs } from '../../../analysis/compare/tail/slow-shares.ts'
 import type { FailureCounts } from '../../../analysis/judgement/failures/failed-runs.ts'
 import { isMostlySpoiled } from '../../../analysis/judgement/findings/assess-sides.ts'
-import { heldExchange } from '../../../analysis/judgement/findings/held-exchange.ts'
+import { heldRows } from '../../../analysis/judgement/findings/held-table.ts'
+import { isBroken } from '../../../analysis/judgement/findings/share-row.ts'
 import { worstOf } from '../../../analysis/judgement/rule.ts'
 import type { Comparison, MetricComparison, Verdict } from '../../../analysis/records/comparison.ts'
 
@@ -21,7 +22,7 @@ export type Look = {
   readonly timings: Comparison
   /** The verdict on the primary metrics that both sides have, whatever else stands in the way of a ✓. */
   readonly verdict: Verdict
-  /** The candidate loses replies or sends another type, so no RTT can earn it a ✓. */
+  /** The candidate falls short of its base's table of exchanges, so no RTT can earn it a ✓. */
   readonly hasBrokenExchange: boolean
   /** A row has regressed, and needs no later round to confirm it. */
   readonly hasRegression: boolean
@@ -53,9 +54,10 @@ export function lookAt({ comparison: timings, ruling }: Decided, runs: PairedRun
     hasSuspectRow &&
     regressed.length > 0 &&
     regressed.every(({ metric }) => TAIL_METRICS.includes(metric))
-  const exchange = heldExchange(runs)?.state
+  const broken = heldRows(runs).filter(isBroken)
   const hasRegression = isFirstRound
-    ? exchange === 'fewer' || regressed.some((one) => !isNoisy(one, options))
+    ? broken.some(({ verdict }) => verdict === 'regression') ||
+      regressed.some((one) => !isNoisy(one, options))
     : isWorse && !awaitsRow
   const hints = timings.metrics.filter((one) => one.role === 'primary' && hintsAtRegression(one))
   const isTailOpen = !isWorse && mayHideRise(tailPairs(runs))
@@ -78,7 +80,7 @@ export function lookAt({ comparison: timings, ruling }: Decided, runs: PairedRun
     hasHint: hasHint === true,
     isNotWorse: decisive.length > 0 && decisive.every(isNotWorse),
     mayPass: ruling.mark === 'good' || (isOpen && caveatsOf(timings).length === 0),
-    hasBrokenExchange: exchange === 'fewer' || exchange === 'other',
+    hasBrokenExchange: broken.length > 0,
     hasRegression,
     hasSuspicion: (isWorse && !hasRegression) || hints.length > 0 || isTailOpen || hasSuspectRow,
     suspectsMoreThanMedian: isTailOpen || goesBeyondMedian(hints),

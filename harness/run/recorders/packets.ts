@@ -1,7 +1,7 @@
 /** Records what the members' packets show, and decides the final source of the run's probe cycles. */
 
 import { asSentence } from '../../../analysis/documents/document.ts'
-import { formatPercent } from '../../../analysis/formatting/format.ts'
+import { formatPercent, listed } from '../../../analysis/formatting/format.ts'
 import { doubtFinding } from '../../../analysis/metrics/latency/doubt-finding.ts'
 import { timedNouns } from '../../../analysis/metrics/latency/rtt-assumptions.ts'
 import { unansweredPing } from '../../../analysis/packets/ping.ts'
@@ -48,6 +48,7 @@ export function packetsRecorder(run: Run): PacketsRecorder {
       witnessed = statistics && witnessedBy(statistics, run.addresses)
     },
     part: () => ({ ...part, witnessed: witnessed?.figures ?? null }),
+    revise: (record) => withExchanges(record, run),
     tables: () => ({
       unanswered: (witnessed?.unanswered ?? []).map((cycle) =>
         unansweredPing(cycle, (atNs) => measurement.secondsAt(atNs)),
@@ -55,6 +56,17 @@ export function packetsRecorder(run: Run): PacketsRecorder {
       evidence: evidenceRows(witnessed?.evidence ?? [], measurement),
     }),
   }
+}
+
+/** Probes that the members report, or that a decoder finds, are counted more exactly than the inference can. A log lacks the lost ones. */
+function withExchanges(record: RunRecord, { measurement, packetObserver }: Run): RunRecord {
+  const { cycles } = measurement
+  const seen = packetObserver?.exchanges ?? []
+  const isInferred = cycles.source === 'inferred' || (cycles.source === 'log' && seen.length > 0)
+  const probes =
+    isInferred || record.world === 'simulated' ? undefined : cycles.exchangeIn(record.durationS)
+  const exchanges = probes ? [probes, ...seen.filter(({ isTimed }) => !isTimed)] : seen
+  return exchanges.length > 0 ? { ...record, exchanges } : record
 }
 
 function isUnderstood({ plan }: Run, { hasDecoded }: LiveObserver): boolean {
@@ -82,7 +94,7 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
   if (source === undefined) measurement.cycles.clear()
   measurement.sendRhythms = observer.sendRhythms
   const pattern = program.adapted?.adapter.patterns?.rtt
-  if (pattern && isBetterSource('log', source) && program.rttSource === undefined) {
+  if (pattern && isBetterSource('log', source) && observer.bestSource === 'events') {
     warnings.push({
       code: 'pattern-unmatched',
       message: `the adapter's patterns.rtt never matched a round-trip time: ${pattern}`,
@@ -105,6 +117,18 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
       ? doubtFinding(observer.doubt, responseTimes.requestKinds, run.plan.options.durationMs / 1000)
       : undefined
   if (doubt) warnings.push(doubt)
+  const { probe, exchanges } = observer
+  if (probe !== undefined && source === undefined) {
+    const names = exchanges.flatMap(({ name, rtt }) => (rtt ? `'${name}'` : []))
+    warnings.push({
+      code: 'probe-unknown',
+      message: `no exchange named ${JSON.stringify(probe)} had a reply, so no RTT was measured`,
+      advice:
+        names.length > 0
+          ? `Give --probe ${listed(names, 'or')}.`
+          : 'No request had one. Try a longer --duration.',
+    })
+  }
   const limits = {
     ...(withheld !== undefined && { rttWithheld: withheld }),
     ...(assumptions.length > 0 && { rttAssumptions: assumptions }),

@@ -143,6 +143,7 @@ const adapter = fields({
     .optional(),
   timeoutMs: z.number().positive().max(HOUR_MS).optional(),
   leave: oneOf('signal', ['none', ...Object.keys(constants.signals)]).optional(),
+  probe: z.string().optional(),
   decoder: z
     .custom(
       (value) => typeof value === 'function' || value === 'memberlist' || value === 'swimbench',

@@ -1,0 +1,50 @@
+/** Who talks to whom: the requests and one-way messages per second, by sender and recipient. */
+import { categoryAxis, round } from '../../charts/axes.ts'
+import { baseOption, type Chart, color, TOOLTIP } from '../../charts/chart.ts'
+import { formatNumber } from '../../formatting/format.ts'
+import { linksIn, totalOf } from '../../metrics/detection/member-links.ts'
+import type { RunRecord } from '../../records/run-record.ts'
+
+/** The cells of a larger cluster have no room for their figures. */
+const LABELLED_MAX = 8
+
+export function memberLinksChart({ exchanges, perAgent, durationS }: RunRecord): Chart | undefined {
+  const links = linksIn(exchanges)
+  if (links.length === 0) return undefined
+  const ends = links.flatMap(({ from, to }) => [from, to])
+  const members = [...new Set([...perAgent.map(({ agent }) => agent), ...ends])]
+  const cells = [...Map.groupBy(links, ({ from, to }) => `${from} → ${to}`)].map(
+    ([name, alike]) => {
+      const [{ from = '', to = '' } = {}] = alike
+      return {
+        name,
+        at: [members.indexOf(to), members.indexOf(from)],
+        rate: totalOf(alike) / durationS,
+      }
+    },
+  )
+  const data = cells.map(({ name, at, rate }) => ({ name, value: [...at, round(rate)] }))
+  const label = { show: members.length <= LABELLED_MAX, color: color('ink') }
+  return {
+    id: 'member-links',
+    title: 'Who talks to whom',
+    summary: 'Requests and one-way messages per second, without replies. An empty cell has none.',
+    heightPx: Math.min(640, 120 + 36 * members.length),
+    option: baseOption({
+      tooltip: { ...TOOLTIP, trigger: 'item' },
+      xAxis: categoryAxis('Recipient', members),
+      yAxis: categoryAxis('Sender', members, { inverse: true }),
+      visualMap: {
+        show: false,
+        min: 0,
+        max: Math.max(...cells.map(({ rate }) => rate)),
+        inRange: { color: [color('first')], colorAlpha: [0.15, 0.6] },
+      },
+      series: [{ type: 'heatmap', name: 'Messages per second', data, label }],
+    }),
+    table: {
+      columns: ['link', 'messages/s'],
+      rows: cells.map(({ name, rate }) => [name, formatNumber(rate)]),
+    },
+  }
+}
