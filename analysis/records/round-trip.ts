@@ -191,15 +191,14 @@ export const exchange = outcomes.extend({
   /** The share of the requests that got a reply other than an error. */
   answeredShare: z.number().exactOptional(),
   requestBytes: count.exactOptional(),
-  rtt: requestKind
-    .pick({ replyBytes: true, count: true, p50: true, tail: true, delayedAck: true })
-    .partial({ replyBytes: true })
-    .exactOptional(),
-  /** The count by sender and recipient. Absent for more than `LINKED_MEMBERS_MAX` members. */
-  links: z.record(z.string(), z.record(z.string(), count)).exactOptional(),
+  rtt: requestKind.omit({ name: true, transport: true, requestBytes: true }).exactOptional(),
+  /** Absent if there are more than `LINKS_MAX`. */
+  links: z.array(z.object({ from: z.string(), to: z.string(), count })).exactOptional(),
 })
 export type Exchange = z.infer<typeof exchange>
-export const LINKED_MEMBERS_MAX = 64
+export type Link = NonNullable<Exchange['links']>[number]
+/** Enough for 50 members. */
+export const LINKS_MAX = 2500
 /** The name of the probes that the members report, or that a decoder finds. */
 export const KNOWN_PROBE = 'ping'
 

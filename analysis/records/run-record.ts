@@ -367,7 +367,7 @@ const runRecord = z.object({
   leftoverRequests: leftoverRequests.exactOptional(),
   /** With an inferred RTT or a recognized format: every kind of request, beginning with that of `rtt`. */
   requestKinds: z.array(requestKind).exactOptional(),
-  /** The share of the latest messages that neither had a reply nor were one. */
+  /** The share of the messages that neither had a reply nor were one. */
   unpairedShare: z.number().exactOptional(),
   /** From packets of an unknown format. Absent for one-way messages, where only a transport answers, and up to version 0.15.0. */
   outcomes: outcomes.exactOptional(),

@@ -223,8 +223,16 @@ const RUN_RULES: Rules<RunRecord> = {
     return !!lost && isJudged && `${plural(lost, timedNouns(record).countedProbe)} timed out`
   },
   'error-replies': (record) => {
-    const errors = errorsIn(record.outcomes)
-    const requests = plural(countOf(errors), timedNouns(record).countedProbe)
+    // A status such as 404 may be an ordinary answer to another request than the probe.
+    const others = record.exchanges
+      ?.flatMap(errorsIn)
+      .filter(({ status }) => !status?.startsWith('HTTP 4'))
+    const isOfTimed = errorsIn(record.outcomes).length > 0
+    const errors = isOfTimed ? errorsIn(record.outcomes) : (others ?? [])
+    const requests = plural(
+      countOf(errors),
+      isOfTimed ? timedNouns(record).countedProbe : 'request',
+    )
     return isUndisturbed(record) && errors[0] && `${requests} got an error (${errors[0].status})`
   },
   'requests-untimed': untimedRequests,

@@ -7,7 +7,12 @@ import { formatPercent } from '../../formatting/format.ts'
 import { seemsOneWay } from '../../metrics/inference/cycles-by-time.ts'
 import { PAIRS_MIN } from '../../metrics/inference/inferred-cycle.ts'
 import { isErrorName, isOtherReply } from '../../metrics/inference/reply-types.ts'
-import { countOf, replyName, requestsIn } from '../../metrics/latency/request-counts.ts'
+import {
+  countOf,
+  outcomesOfProbes,
+  replyName,
+  requestsIn,
+} from '../../metrics/latency/request-counts.ts'
 import type { Row } from '../../records/comparison.ts'
 import type { Exchange, Outcomes } from '../../records/round-trip.ts'
 import type { RunRecord } from '../../records/run-record.ts'
@@ -19,7 +24,6 @@ type Reply = Outcomes['replies'][number]
 export const TIMED_REPLIES = 'replies.share'
 /** A rarer type of reply does not define the exchange. */
 const USUAL_SHARE_MIN = 0.05
-const ANY_REPLY = { type: { request: '', words: [] }, bytes: 0 }
 
 /** Undefined if the timed requests were not counted. Where a decoder or the members count them, `probes.lost` shows a share that held. */
 export function timedReplyRow(runs: Sides<readonly RunRecord[]>): Row | undefined {
@@ -45,7 +49,7 @@ export function untimedReplyRow(
   name: string,
 ): Row | undefined {
   const outcomesOf = (one: Exchange): Outcomes | [] => {
-    if (!one.isOneWay) return requestsIn(one) > one.unread ? { ...one, unread: 0 } : []
+    if (!one.isOneWay) return one.rtt || one.unanswered > 0 ? { ...one, unread: 0 } : []
     // Fewer may have had replies that could not be paired.
     return one.count >= PAIRS_MIN ? { replies: [], unanswered: one.count, unread: 0 } : []
   }
@@ -106,18 +110,8 @@ function isUnanswered({ rtt, rttWithheld = '', outcomes }: RunRecord): boolean {
   return outcomes ? 2 * outcomes.unanswered > requestsIn(outcomes) : seemsOneWay(rttWithheld)
 }
 
-/** A decoder or the members themselves count the direct acks. */
 function timedOutcomes(run: RunRecord): Outcomes | undefined {
-  const { acked, ackedIndirect, timedOut } = run.probes
-  const counted =
-    acked === null || timedOut === null
-      ? undefined
-      : {
-          replies: [{ ...ANY_REPLY, count: acked }],
-          unanswered: (ackedIndirect ?? 0) + timedOut,
-          unread: 0,
-        }
-  const outcomes = run.outcomes ?? counted
+  const outcomes = run.outcomes ?? outcomesOfProbes(run.probes)
   return outcomes && requestsIn(outcomes) > 0 && !spoiledIn(run)('probes.lost')
     ? outcomes
     : undefined

@@ -1,13 +1,15 @@
 /** Holds the candidate to its base's table of exchanges, as rows of the comparison. What merely differs between the tables is a note. */
-import { mean, sum } from 'simple-statistics'
+import { mean } from 'simple-statistics'
+import { presentOf } from '../../documents/document.ts'
 import { formatNumber, formatPercent, listed } from '../../formatting/format.ts'
-import { linksIn, starIn, totalOf } from '../../metrics/detection/member-links.ts'
+import { linksIn, starIn } from '../../metrics/detection/member-links.ts'
 import { isAbout, matchKinds } from '../../metrics/inference/match-kinds.ts'
+import { countOf, summed } from '../../metrics/latency/request-counts.ts'
 import type { Row } from '../../records/comparison.ts'
 import type { Exchange } from '../../records/round-trip.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { timedReplyRow, untimedReplyRow } from './held-replies.ts'
-import { fallOf, heldRow, type Share, type Sides, shareOf, Z_MIN } from './share-row.ts'
+import { fallOf, heldRow, onEachSide, type Share, type Sides, shareOf, Z_MIN } from './share-row.ts'
 
 type Runs = Sides<readonly RunRecord[]>
 /** One exchange of the base or of the candidate, and its counterpart in each run. */
@@ -31,12 +33,15 @@ export function heldRows(runs: Runs): Row[] {
   if (isDisturbed(runs)) return []
   const timed = timedReplyRow(runs) ?? []
   if (!isOneProtocol(runs)) return [timed].flat()
-  const untimed = counterpartsOf(runs.base, runs).flatMap(({ kind, base, candidate }, at) => {
+  const untimed = counterpartsOf(runs.base, runs).flatMap(({ kind, ...sides }, at) => {
     if (kind.isTimed || kind.isOneWay) return []
-    // Any kind of about the same size or rate may be matched, and only requests of the same name or size can have lost their replies.
-    const isSame = (one: Exchange | undefined): one is Exchange =>
-      one !== undefined && (!one.isOneWay || one.name === kind.name || isAlike(one, kind))
-    const kinds = { base: base.filter(isSame), candidate: candidate.filter(isSame) }
+    // A kind of about the same size or rate may be matched. Only one with the same name, or with both, can have lost its replies.
+    const isSame = (one: Exchange): boolean =>
+      !one.isOneWay ||
+      one.name === kind.name ||
+      (isAbout(one.requestBytes ?? 0, kind.requestBytes ?? 0) &&
+        isAbout(60 * one.perSecond, 60 * kind.perSecond))
+    const kinds = onEachSide(sides, (side) => presentOf(side).filter(isSame))
     return untimedReplyRow(kinds, `exchanges.${at}.answered`, kind.name) ?? []
   })
   return [timed, untimed, rateRow(runs), habitRows(runs)].flat()
@@ -50,19 +55,12 @@ function isDisturbed({ base }: Runs): boolean {
 }
 
 /** Two implementations, or two probe intervals that the user has set, have different tables on purpose. */
-function isOneProtocol({ base: [base], candidate: [candidate] }: Runs): boolean {
-  const [one, other] = [base?.implementation, candidate?.implementation]
-  return (
-    one?.name === other?.name &&
-    one?.settings['probeIntervalS'] === other?.settings['probeIntervalS']
+function isOneProtocol(runs: Runs): boolean {
+  const { base, candidate } = onEachSide(
+    runs,
+    ([run]) => `${run?.implementation.name} ${run?.implementation.settings['probeIntervalS']}`,
   )
-}
-
-function isAlike(one: Exchange, other: Exchange): boolean {
-  return (
-    isAbout(one.requestBytes ?? 0, other.requestBytes ?? 0) &&
-    isAbout(60 * one.perSecond, 60 * other.perSecond)
-  )
+  return base === candidate
 }
 
 /** For each exchange of the run of `side` that has the most requests with replies. Runs may differ in length, so rates are matched. */
@@ -72,18 +70,13 @@ function counterpartsOf(side: readonly RunRecord[], runs: Runs): Counterparts[] 
   const [usual = []] = side
     .map(({ exchanges = [] }) => exchanges)
     .sort((a, b) => sizeOf(b) - sizeOf(a))
-  const perMinute = (exchange: Exchange) => ({
-    ...exchange,
-    exchange,
-    count: 60 * exchange.perSecond,
-  })
-  const [base = [], candidate = []] = [runs.base, runs.candidate].map((all) =>
+  const perMinute = (one: Exchange) => ({ ...one, count: 60 * one.perSecond, one })
+  const matched = onEachSide(runs, (all) =>
     all.map(({ exchanges }) => matchKinds(usual.map(perMinute), exchanges?.map(perMinute))),
   )
   return usual.map((kind, at) => ({
     kind,
-    base: base.map((matched) => matched[at]?.exchange),
-    candidate: candidate.map((matched) => matched[at]?.exchange),
+    ...onEachSide(matched, (all) => all.map((kinds) => kinds[at]?.one)),
   }))
 }
 
@@ -92,28 +85,19 @@ function timedIn({ exchanges: [first] = [] }: RunRecord): Exchange | undefined {
 }
 
 /** The mean rates, and whether the candidate's is far lower, beyond chance. */
-function ratesOf({
-  base,
-  candidate,
-}: Sides<readonly (Exchange | undefined)[]>): Sides<number> & { isRarer: boolean } {
-  const [before = 0, after = 0] = [base, candidate].map((side) =>
+function ratesOf(kinds: Omit<Counterparts, 'kind'>): Sides<number> & { isRarer: boolean } {
+  const { base, candidate } = onEachSide(kinds, (side) =>
     mean(side.map((one) => one?.perSecond ?? 0)),
   )
-  const count = sum([...base, ...candidate].map((one) => one?.count ?? 0))
-  const z = (Math.sqrt(count) * (before - after)) / (before + after)
-  return {
-    base: before,
-    candidate: after,
-    isRarer: after < RATE_RATIO_MIN * before && z >= Z_MIN.clear,
-  }
+  const count = countOf(presentOf([...kinds.base, ...kinds.candidate]))
+  const z = (Math.sqrt(count) * (base - candidate)) / (base + candidate)
+  return { base, candidate, isRarer: candidate < RATE_RATIO_MIN * base && z >= Z_MIN.clear }
 }
 
 function rateRow(runs: Runs): Row[] {
-  const [base = [], candidate = []] = [runs.base, runs.candidate].map((side) =>
-    side.flatMap((run) => timedIn(run) ?? []),
-  )
-  if (base.length === 0 || candidate.length === 0) return []
-  const rates = ratesOf({ base, candidate })
+  const timed = onEachSide(runs, (side) => presentOf(side.map(timedIn)))
+  if (timed.base.length === 0 || timed.candidate.length === 0) return []
+  const rates = ratesOf(timed)
   const row = heldRow(rates, rates.isRarer ? 'denied' : 'held', {
     id: 'exchanges.rate',
     name: 'Probes per second',
@@ -129,17 +113,15 @@ function rateRow(runs: Runs): Row[] {
 
 function habitRows(runs: Runs): Row[] {
   return HABITS.flatMap(([id, name, subject, shareIn]) => {
-    const [base = [], candidate = []] = [runs.base, runs.candidate].map((side) =>
-      side.flatMap((run) => shareIn(run) ?? []),
-    )
-    if (base.length === 0 || candidate.length === 0) return []
-    const [before, after] = [shareOf(base), shareOf(candidate)]
-    const isLost = fallOf({ base, candidate }) === 'fewer'
-    return heldRow({ base: before, candidate: after }, isLost ? 'denied' : 'held', {
+    const shares = onEachSide(runs, (side) => presentOf(side.map(shareIn)))
+    if (shares.base.length === 0 || shares.candidate.length === 0) return []
+    const levels = onEachSide(shares, shareOf)
+    const isLost = fallOf(shares) === 'fewer'
+    return heldRow(levels, isLost ? 'denied' : 'held', {
       id: `exchanges.${id}`,
       name,
       isMinor: !isLost,
-      clause: `${formatPercent(after)} of the candidate's ${subject}, against ${formatPercent(before)} of the base's`,
+      clause: `${formatPercent(levels.candidate)} of the candidate's ${subject}, against ${formatPercent(levels.base)} of the base's`,
     })
   })
 }
@@ -150,10 +132,9 @@ function echoIn(run: RunRecord): Share | undefined {
 }
 
 function coverageIn(run: RunRecord, end: 'from' | 'to'): Share | undefined {
-  const links = linksIn([timedIn(run) ?? []].flat(), [end])
-  const evenCount = totalOf(links) / run.config.nodes
-  const counts = [...Map.groupBy(links, (link) => link[end]).values()].map(totalOf)
-  const { length: good } = counts.filter((count) => count >= COVERAGE.shareMin * evenCount)
+  const members = summed(linksIn(presentOf([timedIn(run)]), [end]), (link) => link[end])
+  const evenCount = countOf(members) / run.config.nodes
+  const { length: good } = members.filter(({ count }) => count >= COVERAGE.shareMin * evenCount)
   return evenCount >= COVERAGE.probesMin ? { all: run.config.nodes, good } : undefined
 }
 
@@ -187,17 +168,12 @@ export function changedKinds(runs: Runs): string[] {
   )
   const changed = counterpartsOf(runs.base, runs).flatMap(({ kind, ...sides }) => {
     const { base, candidate, isRarer } = ratesOf(sides)
-    const [names, known] = [sides.candidate, sides.base].map(
-      (side) => new Set(side.flatMap((one) => one?.name ?? [])),
-    )
-    const [name] = names ?? []
-    if (isRarer && !kind.isTimed)
-      return name
-        ? `sends ${kind.name} ${formatNumber(candidate)} times a second instead of ${formatNumber(base)}`
-        : `no longer sends ${kind.name}`
-    return name && names?.size === 1 && known?.size === 1 && name !== kind.name
-      ? `sends ${name} in place of ${kind.name}`
-      : []
+    const names = onEachSide(sides, (side) => [...new Set(presentOf(side).map(({ name }) => name))])
+    const [name, other = names.base[1]] = names.candidate
+    if (!isRarer || kind.isTimed)
+      return name && !other && name !== kind.name ? `sends ${name} in place of ${kind.name}` : []
+    if (name === undefined) return `no longer sends ${kind.name}`
+    return `sends ${kind.name} ${formatNumber(candidate)} times a second instead of ${formatNumber(base)}`
   })
   return [...changed, ...added]
 }

@@ -42,6 +42,13 @@ export function heldRow(
   }
 }
 
+export function onEachSide<From, To>(
+  { base, candidate }: Sides<From>,
+  to: (side: From) => To,
+): Sides<To> {
+  return { base: to(base), candidate: to(candidate) }
+}
+
 /** For a row of `heldRow`. No further run can earn the candidate a pass. */
 export function isBroken({ verdict, looksWorse }: Row): boolean {
   return verdict !== 'equivalent' && looksWorse === false

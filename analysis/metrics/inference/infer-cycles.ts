@@ -47,7 +47,7 @@ export function inferCycles(transfers: readonly Transfer[], vantage: Vantage = {
 /** What the packets do not show about these cycles. */
 export function assumptionsOf(
   { cycles, areRepliesAssumed }: Cycles,
-  unpairedShare = 0,
+  unpairedCount = 0,
 ): RttAssumption[] {
   const isTyped = cycles.some(({ request, reply }) =>
     isTypedAsProbe(request.content, reply?.content),
@@ -55,7 +55,7 @@ export function assumptionsOf(
   const assumptions: RttAssumption[] = []
   if (!isTyped) assumptions.push('probe')
   if (areRepliesAssumed) assumptions.push('reply')
-  if (!isTyped && unpairedShare > 0) assumptions.push('gossip')
+  if (!isTyped && unpairedCount > 0) assumptions.push('gossip')
   return assumptions
 }
 

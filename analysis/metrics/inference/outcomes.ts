@@ -1,6 +1,7 @@
 /** What became of the requests of one kind. None is left out, unless its reply may be yet to come. */
-import { median, quantile } from 'simple-statistics'
-import type { Outcomes } from '../../records/round-trip.ts'
+import { quantile } from 'simple-statistics'
+import { type Exchange, type Outcomes, outcomes } from '../../records/round-trip.ts'
+import { countOf, summed } from '../latency/request-counts.ts'
 import {
   type Cycles,
   NOT_ANSWERED,
@@ -13,12 +14,12 @@ import {
   unpairedIn,
 } from './inferred-cycle.ts'
 import { isAbout } from './match-kinds.ts'
-import { isTypedAsProbe } from './message-names.ts'
-import { Traffic, type Transfer } from './pair-messages.ts'
+import type { Transfer } from './pair-messages.ts'
 import { replyTypesIn } from './reply-types.ts'
 
 /** A reply is due after this time, or after twice that of the slow ones. */
 const DUE_NS_MIN = 200e6
+const TYPES_MAX = 16
 
 /** The requests that were sent from `fromNs` until `toNs` count. Packets have been read until `readNs`. */
 export type Span = Readonly<Record<'fromNs' | 'toNs' | 'readNs', number>>
@@ -58,50 +59,34 @@ export function outcomesOf({ pairs: all, unanswered, unread }: Requests, span: S
   const isCounted = waitNs > DUE_NS_MIN ? isDue : sentIn(span)
   const pairs = replied.filter(({ request }) => isCounted(request))
   const typeOf = replyTypesIn(pairs)
-  const described = pairs.map((pair) => ({ bytes: pair.reply.bytes, kind: typeOf(pair) }))
-  const byKind = Map.groupBy(described, ({ kind }) => JSON.stringify(kind))
+  const described = pairs.map((pair) => ({ ...typeOf(pair), bytes: pair.reply.bytes, count: 1 }))
   const isEncrypted =
     pairs.length > 0 &&
     pairs[0]?.request.call === undefined &&
-    !described.some(({ kind: { type } }) => type.byte || type.words.length > 0)
+    !described.some(({ type }) => type.byte || type.words.length > 0)
   return {
-    replies: [...byKind.values()].map((alike) => ({
-      ...(alike[0] as (typeof described)[number]).kind,
-      bytes: Math.round(median(alike.map(({ bytes }) => bytes))),
-      count: alike.length,
-    })),
+    replies: summedReplies(described.sort((a, b) => a.bytes - b.bytes)),
     unanswered: [...lost, ...unanswered].filter(isDue).length,
     unread: unread.filter(isDue).length,
     ...(isEncrypted && { isEncrypted }),
   }
 }
 
-/**
- * Without a pair, only a name or HTTP shows which messages are requests. Any other message that came back may be its reply. Undefined
- * if the messages are one-way, such as heartbeats.
- */
+/** Adds up the replies of each type. The rarest types are told apart only by their status. */
+export function summedReplies(replies: Outcomes['replies']): Outcomes['replies'] {
+  const all = summed(replies, ({ type, name, status }) => JSON.stringify([type, name, status]))
+  return [...all.slice(0, TYPES_MAX), ...summed(all.slice(TYPES_MAX), ({ status }) => status)]
+}
+
+/** For messages that could not be paired. Undefined if they are one-way, such as heartbeats. */
 export function outcomesWithoutPairs(
   withheld: string,
-  transfers: readonly Transfer[],
-  span: Span,
+  exchanges: readonly Exchange[],
 ): Outcomes | undefined {
-  const isDue = sentIn(span, span.readNs - DUE_NS_MIN)
-  // The messages of a stream may be heartbeats.
-  const byCall = Map.groupBy(
-    transfers.filter(({ method }) => method),
-    ({ call }) => call,
-  )
-  const isRequest = ({ method, call, content }: Transfer): boolean =>
-    (Boolean(method) && byCall.get(call)?.length === 1) || isTypedAsProbe(content)
-  const requests = transfers.filter((one) => isDue(one) && isRequest(one))
-  if (requests.length < PAIRS_MIN) {
-    const unread = Math.ceil(transfers.filter(isDue).length / 2)
-    const areRequests = [UNPROVEN, PINGS_UNANSWERED, NOT_ANSWERED].includes(withheld)
-    return areRequests ? { replies: [], unanswered: 0, unread } : undefined
-  }
-  const others = new Traffic(transfers.filter((one) => !isRequest(one)))
-  const { length: unread } = requests.filter(
-    ({ from, to, sentNs }) => (others.link(to, from).at(-1)?.sentNs ?? 0) > sentNs,
-  )
-  return { replies: [], unanswered: requests.length - unread, unread }
+  const requests = exchanges.find(({ isOneWay, rtt }) => !isOneWay && !rtt)
+  if (requests && requests.count >= PAIRS_MIN) return outcomes.parse(requests)
+  const areRequests = [UNPROVEN, PINGS_UNANSWERED, NOT_ANSWERED].includes(withheld)
+  return areRequests
+    ? { replies: [], unanswered: 0, unread: Math.ceil(countOf(exchanges) / 2) }
+    : undefined
 }

@@ -1,11 +1,11 @@
 /** The response times of each kind of request, as a record stores them beside its table of exchanges. */
-import { max, mean, median, sum } from 'simple-statistics'
+import { max, median, sum } from 'simple-statistics'
 import type { Exchange, RequestKind } from '../../records/round-trip.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { gapsOf } from './background-requests.ts'
+import { countOf } from '../latency/request-counts.ts'
 import { PAIRS_MIN, type RoundTrip } from './inferred-cycle.ts'
 import { isNamedProbe } from './message-names.ts'
-import { sentBetween, Traffic, type Transfer } from './pair-messages.ts'
+import type { Transfer } from './pair-messages.ts'
 
 export type ResponseTimes = Pick<
   RunRecord,
@@ -18,15 +18,13 @@ const CONVERSATION_NS_MAX = 1e9
 const SERVER_SHARE_MAX = 0.9
 
 /** Empty if no timed request was answered. */
-export function responseTimes(
-  exchanges: readonly Exchange[],
-  unpairedShare: number,
-): ResponseTimes {
+export function responseTimes(exchanges: readonly Exchange[]): ResponseTimes {
   const [timed, ...others] = exchanges.flatMap(
     ({ name, transport = 'udp', requestBytes = 0, rtt }) =>
-      rtt ? { name, transport, requestBytes, ...rtt, replyBytes: rtt.replyBytes ?? 0 } : [],
+      rtt ? { name, transport, requestBytes, ...rtt } : [],
   )
   if (timed === undefined || !exchanges[0]?.isTimed || !exchanges[0].rtt) return {}
+  const [sent, answered] = [countOf(exchanges), countOf([timed, ...others])]
   const rare = others.filter(({ count }) => count < PAIRS_MIN)
   const otherRequests = others
     .filter((one) => !rare.includes(one))
@@ -34,11 +32,11 @@ export function responseTimes(
     .sort((a, b) => b.p50 - a.p50)
   return {
     requestKinds: [timed, ...others],
-    unpairedShare,
+    unpairedShare: (sent - answered) / (sent + answered),
     ...(otherRequests.length > 0 && { otherRequests }),
     ...(rare.length > 0 && {
       leftoverRequests: {
-        count: sum(rare.map(({ count }) => count)),
+        count: countOf(rare),
         max: max(rare.map(({ tail }) => tail.max)),
       },
     }),
@@ -60,18 +58,6 @@ export function isLongPollBackwards(pairs: readonly RoundTrip[]): boolean {
     ({ request }) => request.isFromServer && !isNamedProbe({ transfer: request }),
   )
   return fromServer.length > SERVER_SHARE_MAX * pairs.length
-}
-
-/** The last message of an exchange with three steps needs no answer. */
-export function withoutThirdSteps(unpaired: Transfer[], timed: readonly RoundTrip[]): Transfer[] {
-  if (unpaired.length <= timed.length / 2) return unpaired
-  const rest = new Traffic(unpaired)
-  const withinNs = mean([0, ...gapsOf(timed.map(({ request }) => request))]) / 4
-  const next = timed.flatMap(({ reply: { from, to, sentNs } }) =>
-    sentBetween(rest.link(to, from), sentNs, sentNs + withinNs, 1),
-  )
-  const steps = new Set(next.map(({ transfer }) => transfer))
-  return steps.size > timed.length / 2 ? unpaired.filter((one) => !steps.has(one)) : unpaired
 }
 
 export function delayedAckIn(pairs: readonly RoundTrip[]): Pick<RequestKind, 'delayedAck'> {

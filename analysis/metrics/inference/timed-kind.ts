@@ -38,7 +38,7 @@ export function timing(kind: NamedKind, inference: Inference): Inference {
   const cycles = withFirst(kind.pairs, inference)
   return cycles === inference || kind.name === undefined
     ? cycles
-    : { ...cycles, unanswered: kind.unpaired }
+    : { ...cycles, unanswered: kind.unanswered }
 }
 
 /**

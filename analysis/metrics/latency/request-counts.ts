@@ -1,11 +1,37 @@
 /** Counts and words the outcomes of one kind of request. */
 import { sum } from 'simple-statistics'
 import type { Exchange, Outcomes } from '../../records/round-trip.ts'
+import type { RunRecord } from '../../records/run-record.ts'
 
 type Reply = Outcomes['replies'][number]
 
-export function countOf(replies: readonly Reply[]): number {
-  return sum(replies.map(({ count }) => count))
+type Counted = { readonly count: number }
+
+export const ANY_REPLY = { type: { request: '', words: [] }, bytes: 0 }
+
+export function countOf(items: readonly Counted[]): number {
+  return sum(items.map(({ count }) => count))
+}
+
+/** The middle item of each key, with the count of all that have it. The most frequent comes first. */
+export function summed<Item extends Counted>(
+  items: readonly Item[],
+  keyOf: (item: Item) => unknown,
+): Item[] {
+  return [...Map.groupBy(items, keyOf).values()]
+    .map((alike) => ({ ...(alike[alike.length >> 1] as Item), count: countOf(alike) }))
+    .sort((a, b) => b.count - a.count)
+}
+
+/** Where a decoder or the members themselves count the direct acks. */
+export function outcomesOfProbes({
+  acked,
+  ackedIndirect,
+  timedOut,
+}: RunRecord['probes']): Outcomes | undefined {
+  if (acked === null || timedOut === null) return undefined
+  const replies = [{ ...ANY_REPLY, name: 'ack', count: acked }]
+  return { replies, unanswered: (ackedIndirect ?? 0) + timedOut, unread: 0 }
 }
 
 export function requestsIn({ replies, unanswered, unread }: Outcomes): number {

@@ -153,7 +153,7 @@ export const RUN_KINDS = {
   }),
   'disturbed-suspicions': ofSubject('Running members with an injected fault were suspected', METHOD_NOTE),
   'probes-timed-out': ofSubject('Probes timed out without faults', DENIES_RUN),
-  'error-replies': ofSubject('Without faults, timed requests got an error status', DENIES_RUN),
+  'error-replies': ofSubject('Without faults, requests got an error status', DENIES_RUN),
   'requests-untimed': ofSwimbench('Members sent requests, and no reply was found for over a fifth of them', DENIES_RUN),
   'rtt-unmeasured': ofSwimbench('No source yielded an RTT', isMeasured('none', { compare: 'deny' }), { spoils: ['rtt.', 'lag.', 'probes.'] }),
   'suspicions-unreported': ofSwimbench('Suspicions are unknown, because none was ever reported', isMeasured('none', { compare: 'deny' }), {
@@ -161,7 +161,7 @@ export const RUN_KINDS = {
   }),
   strangers: ofSubject('Members listed peers that the run did not start'),
   'strangers-injected': ofUser('Members listed peers that a wrong address or a damaged packet can explain', JUDGED_ELSEWHERE),
-  'not-probed': ofSubject('A member received a tenth of its share of the probes, beyond chance'),
+  'not-probed': ofSubject('A member received a tenth of the probes that its peers did'),
   'rtt-implausible': ofSubject('The RTT that members reported is shorter than their packets or the machine allow', DENIES, { spoils: ['rtt.'] }),
   'probe-unproven': ofSwimbench('The timed replies may be the transport’s, or mere receipts', DENIES_COMPARISON, { spoils: ['rtt.', 'lag.', 'probes.'], storedAs: ['rtt-limit-unproven'] }),
   'probe-unknown': ofUser('No exchange that `--probe` names had a reply', DENIES_COMPARISON, { spoils: ['rtt.', 'lag.', 'probes.'] }),

@@ -2,7 +2,7 @@
 import { categoryAxis, round } from '../../charts/axes.ts'
 import { baseOption, type Chart, color, TOOLTIP } from '../../charts/chart.ts'
 import { formatNumber } from '../../formatting/format.ts'
-import { linksIn, totalOf } from '../../metrics/detection/member-links.ts'
+import { linksIn } from '../../metrics/detection/member-links.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 
 /** The cells of a larger cluster have no room for their figures. */
@@ -13,17 +13,10 @@ export function memberLinksChart({ exchanges, perAgent, durationS }: RunRecord):
   if (links.length === 0) return undefined
   const ends = links.flatMap(({ from, to }) => [from, to])
   const members = [...new Set([...perAgent.map(({ agent }) => agent), ...ends])]
-  const cells = [...Map.groupBy(links, ({ from, to }) => `${from} → ${to}`)].map(
-    ([name, alike]) => {
-      const [{ from = '', to = '' } = {}] = alike
-      return {
-        name,
-        at: [members.indexOf(to), members.indexOf(from)],
-        rate: totalOf(alike) / durationS,
-      }
-    },
-  )
-  const data = cells.map(({ name, at, rate }) => ({ name, value: [...at, round(rate)] }))
+  const data = links.map(({ from, to, count }) => ({
+    name: `${from} → ${to}`,
+    value: [members.indexOf(to), members.indexOf(from), round(count / durationS)] as const,
+  }))
   const label = { show: members.length <= LABELLED_MAX, color: color('ink') }
   return {
     id: 'member-links',
@@ -37,14 +30,14 @@ export function memberLinksChart({ exchanges, perAgent, durationS }: RunRecord):
       visualMap: {
         show: false,
         min: 0,
-        max: Math.max(...cells.map(({ rate }) => rate)),
+        max: data[0]?.value[2] ?? 0,
         inRange: { color: [color('first')], colorAlpha: [0.15, 0.6] },
       },
       series: [{ type: 'heatmap', name: 'Messages per second', data, label }],
     }),
     table: {
       columns: ['link', 'messages/s'],
-      rows: cells.map(({ name, rate }) => [name, formatNumber(rate)]),
+      rows: data.map(({ name, value }) => [name, formatNumber(value[2])]),
     },
   }
 }

@@ -10,7 +10,7 @@ import {
 } from '../../documents/document.ts'
 import { ABSENT, formatDuration, formatNumber, formatPercent } from '../../formatting/format.ts'
 import { topologyText } from '../../metrics/detection/member-links.ts'
-import { countOf, requestsIn } from '../../metrics/latency/request-counts.ts'
+import { requestsIn, summed } from '../../metrics/latency/request-counts.ts'
 import type { Exchange } from '../../records/round-trip.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 
@@ -44,13 +44,16 @@ export function exchangeBlocks(record: RunRecord): Block[] {
 function repliesText(exchange: Exchange): string {
   const { isOneWay, replies, unanswered, unread } = exchange
   if (isOneWay) return 'one-way'
-  const byName = Map.groupBy(replies, ({ status, name }) => status ?? name ?? 'replied')
+  const named = replies.map(({ status, name = 'replied', count }) => ({
+    name: status ?? name,
+    count,
+  }))
   const parts = [
-    ...[...byName].map(([name, alike]) => ({ name, count: countOf(alike) })),
+    ...summed(named, ({ name }) => name),
     { name: 'no reply', count: unanswered },
     { name: 'unknown', count: unread },
   ].filter(({ count }) => count > 0)
-  if (parts.length <= 1) return parts[0]?.name.replace('replied', '') || ABSENT
+  if (parts.length <= 1) return parts[0]?.name ?? ABSENT
   const all = requestsIn(exchange)
   return parts.map(({ name, count }) => `${name} (${formatPercent(count / all)})`).join(', ')
 }

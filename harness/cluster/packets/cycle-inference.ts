@@ -20,11 +20,7 @@ import { outcomesWithoutPairs } from '../../../analysis/metrics/inference/outcom
 import { firstByteOf } from '../../../analysis/metrics/inference/pair-messages.ts'
 import { doubtAbout, type ProbeDoubt } from '../../../analysis/metrics/inference/probe-doubts.ts'
 import { rareRequests } from '../../../analysis/metrics/inference/rare-requests.ts'
-import {
-  conversationsIn,
-  isLongPollBackwards,
-  withoutThirdSteps,
-} from '../../../analysis/metrics/inference/request-kinds.ts'
+import { conversationsIn } from '../../../analysis/metrics/inference/request-kinds.ts'
 import {
   kindNamed,
   timesKind,
@@ -77,11 +73,9 @@ const ROUTINE_CYCLES_MIN = 32
 export class CycleInference {
   /** The reason why the last failed analysis gave no cycles. */
   withheld = TOO_FEW_MESSAGES
-  /** These three are from the last analysis that gave cycles, which had the most messages to go by. */
+  /** These two are from the last analysis that gave cycles, which had the most messages to go by. */
   assumptions: ReadonlySet<RttAssumption> = new Set()
-  unpairedShare = 0
   doubt: ProbeDoubt | undefined
-  #unpairedOutcomes: Outcomes | undefined
   #table: ExchangeTable | undefined
   readonly #log = new TransferLog()
   /** By prober: how many cycles were reported, and when the last one began. */
@@ -122,7 +116,10 @@ export class CycleInference {
     const exchanges = this.#table?.exchanges ?? []
     const timed = exchanges.find(({ isTimed }) => isTimed)
     if (this.#decodedAcksNs !== undefined) return { exchanges, outcomes: undefined }
-    return { exchanges, outcomes: timed ? outcomes.parse(timed) : this.#unpairedOutcomes }
+    return {
+      exchanges,
+      outcomes: timed ? outcomes.parse(timed) : outcomesWithoutPairs(this.withheld, exchanges),
+    }
   }
 
   /** Leaves the time until now out of `coverage` and the table. */
@@ -163,17 +160,13 @@ export class CycleInference {
     this.#log.trim(nowNs - KEPT_NS, Math.max(KEPT_MESSAGES, withOverlap))
     this.#lastAnalysis = { atNs: nowNs, count: this.#log.count }
     const isMeasured = ({ sentNs }: Transfer): boolean => sentNs >= this.#firstNs && sentNs < nowNs
-    const now = { toNs: nowNs, readNs: this.#readUntilNs }
     const analyses = this.#decodedAcksNs
       ? this.#inferBesideDecoded(nowNs, memberAt)
       : this.#inferBothTransports(nowNs, memberAt)
-    this.#openTable.take(analyses, now, memberAt)
+    this.#openTable.take(analyses, { toNs: nowNs, readNs: this.#readUntilNs }, memberAt)
     const [{ inference, transfers, hasUnknownSenders, transport }] = analyses
-    if ('cycles' in inference) this.unpairedShare = unpairedShareIn(analyses, isMeasured)
     if (this.#decodedAcksNs !== undefined) return []
     if ('withheld' in inference) {
-      const span = { ...now, fromNs: this.#firstNs }
-      this.#unpairedOutcomes = outcomesWithoutPairs(inference.withheld, transfers, span)
       this.withheld = inference.withheld
       return []
     }
@@ -190,7 +183,10 @@ export class CycleInference {
     this.#answeredNs = timed.map(({ request }) => request.sentNs)
     const isUsers = typeof this.#choice === 'string'
     this.doubt = isUsers ? undefined : doubtAbout(timed, transfers)
-    const assumed = assumptionsOf(inference, this.unpairedShare)
+    const assumed = assumptionsOf(
+      inference,
+      unpairedIn(transfers, inference).filter(isMeasured).length,
+    )
     this.assumptions = new Set(isUsers ? assumed.filter((one) => one === 'reply') : assumed)
     const fromNs = Math.max(this.#firstNs, this.#covered.untilNs, sinceNs)
     const untilNs = Math.min(nowNs, seenUntil(transfers))
@@ -316,19 +312,6 @@ function withConversations(analysis: Analysis): Analysis {
   // The writes between the two ends are part of the exchange, and so are not unpaired.
   const others = analysis.transfers.filter(({ connection }) => !brief.has(connection))
   return { ...analysis, inference, transfers: [...others, ...conversations.flatMap(Object.values)] }
-}
-
-function unpairedShareIn(
-  analyses: readonly Analysis[],
-  isMeasured: (message: Transfer) => boolean,
-): number {
-  const messages = analyses.flatMap(({ transfers }) => transfers)
-  const unpaired = analyses.flatMap(({ transfers, inference }) =>
-    withoutThirdSteps(unpairedIn(transfers, inference), kindsOf(inference)[0] ?? []),
-  )
-  const others = analyses.flatMap(({ inference }) => kindsOf(inference).slice(1))
-  const polls = others.filter(isLongPollBackwards).flat().flatMap(Object.values)
-  return [...unpaired, ...polls].filter(isMeasured).length / messages.filter(isMeasured).length
 }
 
 function echoedCount({ inference }: Analysis): number {

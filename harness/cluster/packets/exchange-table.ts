@@ -3,16 +3,17 @@
  * saw it that still had it well within its window.
  */
 import {
-  addKinds,
   exchangesIn,
   type SeenKind,
   type Tally,
+  withKinds,
 } from '../../../analysis/metrics/inference/exchange-tally.ts'
 import type { Transfer } from '../../../analysis/metrics/inference/infer-cycles.ts'
 import { type Inference, kindsOf } from '../../../analysis/metrics/inference/inferred-cycle.ts'
 import { type NameOf, namerFor } from '../../../analysis/metrics/inference/kind-names.ts'
 import { type NamedKind, namedKinds } from '../../../analysis/metrics/inference/named-kinds.ts'
 import { type Span, timedRequests } from '../../../analysis/metrics/inference/outcomes.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import type { Exchange } from '../../../analysis/records/round-trip.ts'
 
 /** What was inferred from the messages of one transport. */
@@ -27,7 +28,7 @@ export type Analysis = {
 const OVERLAP = { messages: 3000, ns: 60e9 }
 
 export class ExchangeTable {
-  readonly #settled: Tally[] = []
+  #settled: Tally[] = []
   readonly #beganNs: number
   /** Messages before `span` are settled. */
   #open: { readonly kinds: readonly SeenKind[]; readonly span: Span }
@@ -42,13 +43,15 @@ export class ExchangeTable {
 
   get exchanges(): Exchange[] {
     const { kinds, span } = this.#open
-    const tallies = structuredClone(this.#settled)
-    addKinds(tallies, kinds, span, this.#memberAt)
+    const tallies = withKinds(this.#settled, kinds, span, this.#memberAt)
     return exchangesIn(tallies, (span.toNs - this.#beganNs) / 1e9)
   }
 
   kindsIn(analysis: Analysis): NamedKind[] {
-    return namedKinds(analysis.inference, analysis.transfers, this.#namerOf(analysis))
+    const [nameOf, names] = [this.#namerOf(analysis), new Map<Transfer, string | undefined>()]
+    return namedKinds(analysis.inference, analysis.transfers, (one) =>
+      getOrInsert(names, one, () => nameOf(one)),
+    )
   }
 
   /** The first analysis is that of the timed transport. */
@@ -63,11 +66,8 @@ export class ExchangeTable {
       return this.kindsIn(analysis).map((kind, at): SeenKind => {
         if (rank + at > 0 || 'withheld' in inference) return { ...kind, transport }
         const isEchoProven = transport === 'udp' && inference.areRepliesAssumed === false
-        return {
-          ...kind,
-          transport,
-          timed: { ...timedRequests(inference, transfers), isEchoProven },
-        }
+        const timed = { ...timedRequests(inference, transfers), isEchoProven }
+        return { ...kind, transport, timed }
       })
     })
     // An analysis that finds no cycles must not undo those of the last one.
@@ -87,7 +87,7 @@ export class ExchangeTable {
     const { kinds, span } = this.#open
     const toNs = Math.min(untilNs, span.toNs)
     if (toNs <= span.fromNs) return false
-    addKinds(this.#settled, kinds, { ...span, toNs }, this.#memberAt)
+    this.#settled = withKinds(this.#settled, kinds, { ...span, toNs }, this.#memberAt)
     this.#open = { kinds, span: { ...span, fromNs: toNs } }
     return true
   }

@@ -171,9 +171,7 @@ export class LiveObserver {
 
   /** Empty unless the RTT is inferred or its format recognized. */
   get responseTimes(): ResponseTimes {
-    return this.source === 'inferred' || this.recognizedFormat
-      ? responseTimes(this.exchanges, this.#inference?.unpairedShare ?? 0)
-      : {}
+    return this.source === 'inferred' || this.recognizedFormat ? responseTimes(this.exchanges) : {}
   }
 
   /** A decoder and the members' events count the probes themselves, whereas a log has only the answered ones. */

@@ -60,6 +60,7 @@ export function lookAt({ comparison: timings, ruling }: Decided, runs: PairedRun
       regressed.some((one) => !isNoisy(one, options))
     : isWorse && !awaitsRow
   const hints = timings.metrics.filter((one) => one.role === 'primary' && hintsAtRegression(one))
+  const isSlower = [...regressed, ...hints].some(({ metric }) => metric === 'rtt.p50')
   const isTailOpen = !isWorse && mayHideRise(tailPairs(runs))
   // More blocks will not decide a metric that swimbench failed to measure in most runs of a side.
   const decisive = timings.metrics.filter(
@@ -80,7 +81,8 @@ export function lookAt({ comparison: timings, ruling }: Decided, runs: PairedRun
     hasHint: hasHint === true,
     isNotWorse: decisive.length > 0 && decisive.every(isNotWorse),
     mayPass: ruling.mark === 'good' || (isOpen && caveatsOf(timings).length === 0),
-    hasBrokenExchange: broken.length > 0,
+    // A slower reply may be the cause of fewer probes, and is then the answer.
+    hasBrokenExchange: broken.some(({ verdict }) => verdict === 'regression' || !isSlower),
     hasRegression,
     hasSuspicion: (isWorse && !hasRegression) || hints.length > 0 || isTailOpen || hasSuspectRow,
     suspectsMoreThanMedian: isTailOpen || goesBeyondMedian(hints),

@@ -5,7 +5,6 @@
 import { CycleFigures } from '../../../analysis/metrics/latency/cycle-figures.ts'
 import { ProbeSample } from '../../../analysis/metrics/latency/probe-sample.ts'
 import { samplesNeeded } from '../../../analysis/metrics/latency/quantile-interval.ts'
-import { answeredShareOf } from '../../../analysis/metrics/latency/request-counts.ts'
 import { histogramOf } from '../../../analysis/metrics/latency/rtt-histogram.ts'
 import {
   PERCENTILE_NAMES,
@@ -13,14 +12,8 @@ import {
 } from '../../../analysis/metrics/latency/summarize-latency.ts'
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import { cycleAt, type ProbeCycle, type ProbeTable } from '../../../analysis/records/probe-table.ts'
-import {
-  type Exchange,
-  KNOWN_PROBE,
-  LINKED_MEMBERS_MAX,
-  type RttSource,
-} from '../../../analysis/records/round-trip.ts'
+import type { RttSource } from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
 import type { ReceivedProbes } from '../../cluster/members/member-rows.ts'
 import type { AnsweredProbe } from '../run-options.ts'
 import { SegmentJoin } from './segment-join.ts'
@@ -57,8 +50,6 @@ export class CycleLog {
   readonly #outcomes = new Map<string, Outcomes>()
   /** The number of cycles by target. */
   readonly targets = new Map<string, number>()
-  /** The number of cycles by prober and target, in a cluster of up to `LINKED_MEMBERS_MAX`. */
-  readonly #links = new Map<string, Record<string, number>>()
   /** Undefined until there is a cycle. */
   source: RttSource | undefined
   /** The source does not show probes that got no answer. */
@@ -71,7 +62,6 @@ export class CycleLog {
     this.#sample = new ProbeSample()
     this.#outcomes.clear()
     this.targets.clear()
-    this.#links.clear()
     this.source = undefined
     this.isAnsweredOnly = false
   }
@@ -145,35 +135,7 @@ export class CycleLog {
     }
   }
 
-  /** The cycles as a row of the table of exchanges. Undefined if there are none. */
-  exchangeIn(durationS: number): Exchange | undefined {
-    const { count } = this.figures
-    if (count === 0) return undefined
-    const { totalCount: acked } = this.rtts
-    const at = (percent: number): number => this.rtts.getValueAtPercentile(percent) / 1e9
-    const replies = [{ type: { request: '', words: [] }, name: 'ack', bytes: 0, count: acked }]
-    const outcomes = { replies, unanswered: count - acked, unread: 0 }
-    return {
-      name: KNOWN_PROBE,
-      isTimed: true,
-      count,
-      perSecond: count / durationS,
-      ...(this.isAnsweredOnly ? {} : answeredShareOf(outcomes)),
-      ...outcomes,
-      ...(acked > 0 && {
-        rtt: { count: acked, p50: at(50), tail: { p95: at(95), p99: at(99), max: at(100) } },
-      }),
-      ...(this.targets.size <= LINKED_MEMBERS_MAX + 1 && {
-        links: Object.fromEntries(this.#links),
-      }),
-    }
-  }
-
-  #countTarget({ agent, target }: ProbeCycle): void {
-    if (this.targets.size <= LINKED_MEMBERS_MAX + 1) {
-      const counts = getOrInsert(this.#links, agent, () => ({}))
-      counts[target || UNKNOWN_MEMBER] = (counts[target || UNKNOWN_MEMBER] ?? 0) + 1
-    }
+  #countTarget({ target }: ProbeCycle): void {
     const count = this.targets.get(target) ?? 0
     if (count > 0 || this.targets.size < TARGETS_MAX) this.targets.set(target, count + 1)
   }

@@ -7,9 +7,11 @@ import {
   plural,
 } from '../../../analysis/formatting/format.ts'
 import { memoryAdvice, steepGrowth } from '../../../analysis/judgement/failures/memory-stops.ts'
-import { passiveMembers } from '../../../analysis/metrics/detection/passive-members.ts'
+import {
+  passiveMembers,
+  unprobedMembers,
+} from '../../../analysis/metrics/detection/idle-members.ts'
 import type { Relapses } from '../../../analysis/metrics/detection/relapses.ts'
-import { unprobedMembers } from '../../../analysis/metrics/detection/unprobed-members.ts'
 import { AGENTS_MAX } from '../../../analysis/metrics/latency/cycle-figures.ts'
 import { timedNouns } from '../../../analysis/metrics/latency/rtt-assumptions.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
@@ -103,32 +105,16 @@ function notProbing(record: RunRecord, measurement: Measurement, isOwnSeed: bool
 }
 
 /** Without a probe timer, inferred requests need not be probes, and may well avoid a member such as a leader. */
-export function notProbed(
-  record: RunRecord,
-  { cycles }: Measurement,
-  members: readonly string[],
-): Finding[] {
+export function notProbed(record: RunRecord, { cycles }: Measurement): Finding[] {
   if (record.rtt === null || (cycles.source === 'inferred' && cycles.isAnsweredOnly)) return []
-  const [first, ...others] = unprobedMembers(record, {
-    members,
-    total: cycles.figures.count,
-    sentBy(member) {
-      const { acked, ackedIndirect, timedOut } = cycles.outcomesOf(member)
-      return acked + ackedIndirect + timedOut
-    },
-    receivedBy: (member) => cycles.targets.get(member) ?? 0,
-  })
-  if (first === undefined) return []
-  const { member, received, ofOthers } = first
-  const alike = others.length > 0 ? `, and ${namesOf(others.map((one) => one.member))} as few` : ''
-  return [
-    {
-      code: 'not-probed',
-      message: `${member} received ${received === 0 ? 'none' : formatCount(received)} of the other members' ${plural(ofOthers, timedNouns(record).countedProbe)}${alike}`,
-      advice:
-        'The crash of a member that nobody probes goes unnoticed. Check how members choose their targets.',
-    },
-  ]
+  const unprobed = unprobedMembers(record, cycles.targets)
+  const expected = plural(unprobed[0]?.expected ?? 0, timedNouns(record).countedProbe)
+  return when(
+    unprobed.length > 0,
+    'not-probed',
+    `${namesOf(unprobed.map(({ member }) => member))} received hardly any probes, while other members received about ${expected} each`,
+    'The crash of a member that nobody probes goes unnoticed. Check how members choose their targets.',
+  )
 }
 
 function namesOf(members: readonly string[]): string {

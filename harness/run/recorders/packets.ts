@@ -9,6 +9,8 @@ import { isBetterSource } from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { evidenceRows } from '../../cluster/packets/evidence-log.ts'
 import type { LiveObserver } from '../../cluster/packets/live-observer.ts'
+import type { CycleLog } from '../record/cycle-log.ts'
+import { probeExchange } from '../record/probe-exchange.ts'
 import { type Witnessed, witnessedBy } from '../record/witnessed.ts'
 import type { Run } from '../run-state.ts'
 import type { Recorder } from './recorder.ts'
@@ -48,7 +50,7 @@ export function packetsRecorder(run: Run): PacketsRecorder {
       witnessed = statistics && witnessedBy(statistics, run.addresses)
     },
     part: () => ({ ...part, witnessed: witnessed?.figures ?? null }),
-    revise: (record) => withExchanges(record, run),
+    revise: (record) => withProbeExchange(record, measurement.cycles),
     tables: () => ({
       unanswered: (witnessed?.unanswered ?? []).map((cycle) =>
         unansweredPing(cycle, (atNs) => measurement.secondsAt(atNs)),
@@ -59,14 +61,13 @@ export function packetsRecorder(run: Run): PacketsRecorder {
 }
 
 /** Probes that the members report, or that a decoder finds, are counted more exactly than the inference can. A log lacks the lost ones. */
-function withExchanges(record: RunRecord, { measurement, packetObserver }: Run): RunRecord {
-  const { cycles } = measurement
-  const seen = packetObserver?.exchanges ?? []
-  const isInferred = cycles.source === 'inferred' || (cycles.source === 'log' && seen.length > 0)
-  const probes =
-    isInferred || record.world === 'simulated' ? undefined : cycles.exchangeIn(record.durationS)
-  const exchanges = probes ? [probes, ...seen.filter(({ isTimed }) => !isTimed)] : seen
-  return exchanges.length > 0 ? { ...record, exchanges } : record
+function withProbeExchange(record: RunRecord, cycles: CycleLog): RunRecord {
+  const { exchanges = [], world } = record
+  const isInferred =
+    cycles.source === 'inferred' || (cycles.source === 'log' && exchanges[0]?.isTimed)
+  if (isInferred || world === 'simulated' || cycles.figures.count === 0) return record
+  const others = exchanges.filter(({ isTimed }) => !isTimed)
+  return { ...record, exchanges: [probeExchange(record, cycles), ...others] }
 }
 
 function isUnderstood({ plan }: Run, { hasDecoded }: LiveObserver): boolean {
@@ -134,6 +135,7 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
     ...(assumptions.length > 0 && { rttAssumptions: assumptions }),
     // Earlier releases inferred these RTTs, so scripts may expect the list.
     ...(recognizedFormat && { recognizedFormat, rttAssumptions: [] }),
+    ...(exchanges.length > 0 && { exchanges }),
     ...responseTimes,
     ...(outcomes && doubt?.code !== 'probe-unproven' && { outcomes }),
   }

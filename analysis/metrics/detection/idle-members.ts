@@ -1,16 +1,16 @@
 /**
- * Finds members that do not probe although their peers do. Such a member detects no failure itself, and has no probe
- * that could time out, so every other metric makes it look healthy.
+ * Finds members that do not probe although their peers do, or that nobody probes. The first kind detects no failure, and the crash
+ * of the second would go unnoticed. Every other metric makes both look healthy.
  */
 import { median } from 'simple-statistics'
 import type { Fault } from '../../records/fault.ts'
 import { FAULTS } from '../../records/fault-kinds.ts'
 import type { AgentRecord, RunRecord } from '../../records/run-record.ts'
 
-export type PassiveMember = {
+export type IdleMember = {
   readonly member: string
   readonly probes: number
-  /** The number of probes that a typical peer sent in the time in which this member could have probed. */
+  /** The number of probes that a typical peer had in the time in which this member took part. */
   readonly expected: number
 }
 
@@ -23,40 +23,60 @@ const EXPECTED_MIN = {
   answeredOnly: 5,
   /** Failed probes stretch a member's probe interval, up to ninefold with memberlist's and our defaults. */
   disturbed: 10,
+  /** Targets may be drawn at random. One member in a hundred million then gets a tenth of this. */
+  received: 25,
 }
 /**
- * A member is passive if it sent at most this share of the expected probes. The limit is higher for inferred probes,
+ * A member is idle with at most this share of the expected probes. The limit is higher for inferred probes,
  * because inference can mistake pings that a member relays for its own probes.
  */
 const SHARE_MAX = { observed: 0.1, inferred: 0.2 }
 
-export function passiveMembers({
-  perAgent,
-  faults,
-  durationS,
-  measuredUnder,
-}: Run): PassiveMember[] {
-  const counts = perAgent.map(probesOf).filter((count) => count !== null && count > 0)
+export function passiveMembers(run: Run): IdleMember[] {
+  return idleMembers(
+    run,
+    ({ probes }) => probes.sent ?? probes.acked,
+    ({ probes }) => {
+      if (run.faults.length > 0) return EXPECTED_MIN.disturbed
+      return probes.sent === null ? EXPECTED_MIN.answeredOnly : EXPECTED_MIN.undisturbed
+    },
+  )
+}
+
+/** `targets` has the number of probes that each address received. */
+export function unprobedMembers(
+  run: Run & Pick<RunRecord, 'convergenceS' | 'falsePositives' | 'world'>,
+  targets: ReadonlyMap<string, number>,
+): IdleMember[] {
+  // Nobody probes a member that it does not know, or takes for dead. Other findings say that.
+  if ((run.convergenceS === null && run.world !== 'simulated') || run.falsePositives.deaths)
+    return []
+  // A probe with an unknown target may have gone to any member.
+  const unknown = targets.get('') ?? 0
+  return idleMembers(
+    run,
+    ({ agent }) => (targets.get(agent) ?? 0) + unknown,
+    () => EXPECTED_MIN.received,
+  )
+}
+
+function idleMembers(
+  { perAgent, faults, durationS, measuredUnder }: Run,
+  probesOf: (agent: AgentRecord) => number | null,
+  expectedMinOf: (agent: AgentRecord) => number,
+): IdleMember[] {
+  const counts = perAgent.flatMap((agent) => probesOf(agent) || [])
   if (counts.length === 0 || durationS <= 0) return []
-  const typical = median(counts as number[])
+  const typical = median(counts)
   const shareMax = SHARE_MAX[measuredUnder.rttSource === 'inferred' ? 'inferred' : 'observed']
   return perAgent.flatMap((agent) => {
     const probes = probesOf(agent)
     // The last probes of a member that exited may never have been reported.
     if (probes === null || probes > shareMax * typical || agent.outcome === 'died') return []
     const expected = (typical * unaffectedS(agent.agent, faults, durationS)) / durationS
-    const isPassive = expected >= expectedMin(agent, faults) && probes <= shareMax * expected
-    return isPassive ? [{ member: agent.agent, probes, expected: Math.round(expected) }] : []
+    const isIdle = expected >= expectedMinOf(agent) && probes <= shareMax * expected
+    return isIdle ? [{ member: agent.agent, probes, expected: Math.round(expected) }] : []
   })
-}
-
-function probesOf({ probes }: AgentRecord): number | null {
-  return probes.sent ?? probes.acked
-}
-
-function expectedMin({ probes }: AgentRecord, faults: readonly Fault[]): number {
-  if (faults.length > 0) return EXPECTED_MIN.disturbed
-  return probes.sent === null ? EXPECTED_MIN.answeredOnly : EXPECTED_MIN.undisturbed
 }
 
 /**
