@@ -1,5 +1,5 @@
 /** Holds the candidate to its base's table of exchanges, as rows of the comparison. What merely differs between the tables is a note. */
-import { mean } from 'simple-statistics'
+import { mean, median } from 'simple-statistics'
 import { presentOf } from '../../documents/document.ts'
 import { formatNumber, formatPercent, listed } from '../../formatting/format.ts'
 import { linksIn, starIn } from '../../metrics/detection/member-links.ts'
@@ -8,8 +8,9 @@ import { countOf, summed } from '../../metrics/latency/request-counts.ts'
 import type { Row } from '../../records/comparison.ts'
 import type { Exchange } from '../../records/round-trip.ts'
 import type { RunRecord } from '../../records/run-record.ts'
+import { attribute } from '../failures/attribute.ts'
 import { timedReplyRow, untimedReplyRow } from './held-replies.ts'
-import { fallOf, heldRow, onEachSide, type Share, type Sides, shareOf, Z_MIN } from './share-row.ts'
+import { heldRow, onEachSide, type Sides, Z_MIN } from './share-row.ts'
 
 type Runs = Sides<readonly RunRecord[]>
 /** One exchange of the base or of the candidate, and its counterpart in each run. */
@@ -22,7 +23,7 @@ const COVERAGE = { probesMin: 5, shareMin: 0.1 }
 
 /** What the timed exchange must keep: the id and the name of its row, what the share is of, and that share in one run. */
 // biome-ignore format: one row per line
-const HABITS: readonly (readonly [string, string, string, (run: RunRecord) => Share | undefined])[] = [
+const HABITS: readonly (readonly [string, string, string, (run: RunRecord) => number | undefined])[] = [
   ['echoed', 'Replies that echo', 'runs have replies that echo their request', echoIn],
   ['probed', 'Members probed', 'members are probed', (run) => coverageIn(run, 'to')],
   ['probing', 'Members that probe', 'members send probes', (run) => coverageIn(run, 'from')],
@@ -115,8 +116,13 @@ function habitRows(runs: Runs): Row[] {
   return HABITS.flatMap(([id, name, subject, shareIn]) => {
     const shares = onEachSide(runs, (side) => presentOf(side.map(shareIn)))
     if (shares.base.length === 0 || shares.candidate.length === 0) return []
-    const levels = onEachSide(shares, shareOf)
-    const isLost = fallOf(shares) === 'fewer'
+    const levels = onEachSide(shares, mean)
+    const usual = median(shares.base)
+    const below = onEachSide(shares, (all) => ({
+      runs: all.length,
+      failed: all.filter((one) => one < usual).length,
+    }))
+    const isLost = attribute(below).status === 'new'
     return heldRow(levels, isLost ? 'denied' : 'held', {
       id: `exchanges.${id}`,
       name,
@@ -126,23 +132,21 @@ function habitRows(runs: Runs): Row[] {
   })
 }
 
-function echoIn(run: RunRecord): Share | undefined {
+function echoIn(run: RunRecord): number | undefined {
   const isEchoed = timedIn(run)?.isEchoed
-  return isEchoed === undefined ? undefined : { all: 1, good: Number(isEchoed) }
+  return isEchoed === undefined ? undefined : Number(isEchoed)
 }
 
-function coverageIn(run: RunRecord, end: 'from' | 'to'): Share | undefined {
+function coverageIn(run: RunRecord, end: 'from' | 'to'): number | undefined {
   const members = summed(linksIn(presentOf([timedIn(run)]), [end]), (link) => link[end])
   const evenCount = countOf(members) / run.config.nodes
   const { length: good } = members.filter(({ count }) => count >= COVERAGE.shareMin * evenCount)
-  return evenCount >= COVERAGE.probesMin ? { all: run.config.nodes, good } : undefined
+  return evenCount >= COVERAGE.probesMin ? good / run.config.nodes : undefined
 }
 
-function meshIn(run: RunRecord): Share | undefined {
-  const { nodes } = run.config
-  return linksIn(run.exchanges).length > 0
-    ? { all: nodes, good: nodes - (starIn(run)?.leaves ?? 0) }
-    : undefined
+function meshIn(run: RunRecord): number | undefined {
+  const leaves = starIn(run)?.leaves ?? 0
+  return linksIn(run.exchanges).length > 0 ? 1 - leaves / run.config.nodes : undefined
 }
 
 /** The name of an untimed exchange of the base that the candidate's runs often time. A few such runs only widen the interval. */

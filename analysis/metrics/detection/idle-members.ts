@@ -2,7 +2,7 @@
  * Finds members that do not probe although their peers do, or that nobody probes. The first kind detects no failure, and the crash
  * of the second would go unnoticed. Every other metric makes both look healthy.
  */
-import { median } from 'simple-statistics'
+import { median, sum } from 'simple-statistics'
 import type { Fault } from '../../records/fault.ts'
 import { FAULTS } from '../../records/fault-kinds.ts'
 import type { AgentRecord, RunRecord } from '../../records/run-record.ts'
@@ -47,12 +47,13 @@ export function passiveMembers(run: Run): IdleMember[] {
 export function unprobedMembers(
   run: Run & Pick<RunRecord, 'convergenceS' | 'falsePositives' | 'world'>,
   targets: ReadonlyMap<string, number>,
+  members: readonly string[],
 ): IdleMember[] {
   // Nobody probes a member that it does not know, or takes for dead. Other findings say that.
   if ((run.convergenceS === null && run.world !== 'simulated') || run.falsePositives.deaths)
     return []
   // A probe with an unknown target may have gone to any member.
-  const unknown = targets.get('') ?? 0
+  const unknown = sum([...targets.values()]) - sum(members.map((one) => targets.get(one) ?? 0))
   return idleMembers(
     run,
     ({ agent }) => (targets.get(agent) ?? 0) + unknown,

@@ -108,18 +108,18 @@ export class CycleInference {
     return this.#covered.untilNs >= this.#firstNs ? 1 : 0
   }
 
-  /**
-   * The table up to the last analysis, and what became of the timed requests, also without an RTT. Those outcomes are undefined
-   * if the members send no requests, or if a decoder pairs them.
-   */
-  count(): { exchanges: Exchange[]; outcomes: Outcomes | undefined } {
-    const exchanges = this.#table?.exchanges ?? []
-    const timed = exchanges.find(({ isTimed }) => isTimed)
-    if (this.#decodedAcksNs !== undefined) return { exchanges, outcomes: undefined }
-    return {
-      exchanges,
-      outcomes: timed ? outcomes.parse(timed) : outcomesWithoutPairs(this.withheld, exchanges),
-    }
+  /** Up to the last analysis. */
+  get exchanges(): Exchange[] {
+    return this.#table?.exchanges ?? []
+  }
+
+  /** Also without an RTT. Undefined if the members send no requests, or if a decoder pairs them. */
+  get outcomes(): Outcomes | undefined {
+    const [first] = this.exchanges
+    if (this.#decodedAcksNs !== undefined) return undefined
+    return first?.isTimed
+      ? outcomes.parse(first)
+      : outcomesWithoutPairs(this.withheld, this.exchanges)
   }
 
   /** Leaves the time until now out of `coverage` and the table. */

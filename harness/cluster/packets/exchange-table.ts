@@ -29,6 +29,7 @@ const OVERLAP = { messages: 3000, ns: 60e9 }
 
 export class ExchangeTable {
   #settled: Tally[] = []
+  #exchanges: Exchange[] | undefined
   readonly #beganNs: number
   /** Messages before `span` are settled. */
   #open: { readonly kinds: readonly SeenKind[]; readonly span: Span }
@@ -43,8 +44,9 @@ export class ExchangeTable {
 
   get exchanges(): Exchange[] {
     const { kinds, span } = this.#open
-    const tallies = withKinds(this.#settled, kinds, span, this.#memberAt)
-    return exchangesIn(tallies, (span.toNs - this.#beganNs) / 1e9)
+    const seconds = (span.toNs - this.#beganNs) / 1e9
+    this.#exchanges ??= exchangesIn(withKinds(this.#settled, kinds, span, this.#memberAt), seconds)
+    return this.#exchanges
   }
 
   kindsIn(analysis: Analysis): NamedKind[] {
@@ -60,6 +62,7 @@ export class ExchangeTable {
     now: Omit<Span, 'fromNs'>,
     memberAt: (host: string) => string | undefined,
   ): void {
+    this.#exchanges = undefined
     this.#memberAt = (host) => memberAt(host) ?? host
     const kinds = analyses.flatMap((analysis, rank) => {
       const { transport, inference, transfers } = analysis

@@ -90,7 +90,7 @@ export class LiveObserver {
   #hasCaughtUp = false
   #isCatchingUp = false
   #isReporting = true
-  #counted: ReturnType<CycleInference['count']> | undefined
+  #counted: { exchanges: ExchangeRow[] | undefined; outcomes: Outcomes | undefined } | undefined
   #listener: (event: ReceivedEvent) => void = () => {}
   #memberAt: MemberAt = () => undefined
 
@@ -166,7 +166,7 @@ export class LiveObserver {
 
   /** As of the last `catchUp` after the warm-up, because members go on sending while they are stopped. */
   get exchanges(): ExchangeRow[] {
-    return this.#counted?.exchanges ?? []
+    return (this.#counted ?? this.#inference)?.exchanges ?? []
   }
 
   /** Empty unless the RTT is inferred or its format recognized. */
@@ -238,7 +238,8 @@ export class LiveObserver {
     // The first report is asked for when the warm-up ends.
     if (!this.#hasCaughtUp) this.#inference?.restartCoverage(atNs)
     if (this.#hasCaughtUp || !this.#options.isUnwatched) this.#infer(atNs)
-    if (this.#hasCaughtUp) this.#counted = this.#inference?.count()
+    if (this.#hasCaughtUp)
+      this.#counted = { exchanges: this.#inference?.exchanges, outcomes: this.#inference?.outcomes }
     this.#hasCaughtUp = true
   }
 

@@ -4,7 +4,7 @@ import { test } from 'node:test'
 import { unjudgedRequests } from '../../../analysis/compare/judgement/replies.ts'
 import { withDecision } from '../../../analysis/compare/report/comparison-verdict.ts'
 import { countFailures } from '../../../analysis/judgement/failures/run-failures.ts'
-import { heldExchange } from '../../../analysis/judgement/findings/held-exchange.ts'
+import { heldRows } from '../../../analysis/judgement/findings/held-table.ts'
 import { decideRun } from '../../../analysis/run/report/run-verdict.ts'
 import { seededRandom } from '../../../analysis/statistics/seeded-random.ts'
 import { judgeComparison } from '../../../harness/compare/judge-sides.ts'
@@ -32,9 +32,8 @@ const SET = {
 }
 
 const PING = { transport: 'udp', requestBytes: 11, replyBytes: 10, count: 100, p50: 1e-3 }
-const SYNC = { ...PING, requestBytes: 900, replyBytes: 900, count: 12 }
 const ACK = { type: { request: 'ping', words: ['ack'] }, name: 'ack', bytes: 10 }
-const REFUSAL = { type: { request: 'ping', words: ['error'] }, name: 'error', bytes: 12 }
+const REFUSAL = { type: { request: 'ping', words: ['later'] }, name: 'later', bytes: 12 }
 const HTTP_500 = { ...ACK, status: 'HTTP 500' }
 const UNTIMED = { rtt: null, requestKinds: undefined, rttWithheld: 'the pings could not be paired' }
 const HEARTBEATS = {
@@ -69,7 +68,7 @@ function run({
   }
 }
 
-async function decisionOn(candidate: object, base = {}) {
+async function comparisonOf(candidate: object, base = {}) {
   const blocks = times(BLOCKS, (at) => ({
     block: at + 1,
     first: at % 2 ? 'base' : 'candidate',
@@ -78,7 +77,7 @@ async function decisionOn(candidate: object, base = {}) {
     candidate: run({ ...base, ...candidate }),
   }))
   const options = { ...CRITERIA, seed: 1, resultsDir: 'results' }
-  return withDecision(await judgeComparison(measuredSides({ ...SET, blocks }), options)).decision
+  return withDecision(await judgeComparison(measuredSides({ ...SET, blocks }), options))
 }
 
 const QUIC = {
@@ -86,7 +85,40 @@ const QUIC = {
   warnings: [{ code: 'probe-unproven', message: 'only QUIC answers', advice: null }],
 }
 const ENCRYPTED = { counts: { isEncrypted: true } }
-const TWO_KINDS = { requestKinds: [PING, SYNC], unpairedShare: 0 }
+const ONE_WAY = { isOneWay: true, replies: [], rtt: undefined }
+const STAR = { links: linksOf('ab', 'ac', 'ad', 'ba', 'ca', 'da') }
+const STATE = numbered(4)
+
+function numbered(type: number) {
+  return {
+    type: { request: '1', words: [], byte: `0>${type}` },
+    name: `0x0${type}`,
+    bytes: 900,
+    count: 24,
+  }
+}
+
+function linksOf(...ends: string[]) {
+  return ends.map(([from, to]) => ({ from, to, count: 120 / ends.length }))
+}
+
+/** Four members' probes and syncs, with these changes to each. */
+function table(probes = {}, syncs: object | null = {}) {
+  const links = linksOf('ab', 'bc', 'cd', 'da', 'ac', 'bd')
+  const usual = { transport: 'udp', unanswered: 0, unread: 0, rtt: { p50: 1e-3 }, links }
+  const ping = {
+    name: 'UDP 0x01',
+    isTimed: true,
+    isEchoed: true,
+    requestBytes: 11,
+    count: 120,
+    perSecond: 60,
+  }
+  const sync = { name: 'UDP 0x03', requestBytes: 900, count: 24, perSecond: 12, replies: [STATE] }
+  const exchanges = [{ ...usual, ...ping, replies: [{ ...ACK, count: 120 }], ...probes }]
+  if (syncs) exchanges.push({ ...usual, ...sync, ...syncs })
+  return { exchanges, config: { ...SAMPLE.config, nodes: 4 } }
+}
 
 // biome-ignore format: one case per line
 const COMPARISONS = [
@@ -99,24 +131,56 @@ const COMPARISONS = [
   ['an error status for some', { other: HTTP_500, others: 10 }, {}, 'regression', /HTTP 500/],
   ['no reply to named pings', { lost: 100, ...UNTIMED }, {}, 'regression', /answers 0/],
   ['no reply to unnamed pings', HEARTBEATS, {}, 'regression', /answers 0/],
-  ['another type of reply', { reply: REFUSAL, time: 0.1 }, {}, 'not-measured', /“ack”.*“error”/],
-  ['another type for some', { other: REFUSAL, others: 10 }, {}, 'not-measured', /“ack”.*“error”/],
-  ['errors on both sides', {}, { reply: HTTP_500 }, 'not-measured', /HTTP 500/],
+  ['another type of reply', { reply: REFUSAL, time: 0.1 }, {}, 'not-measured', /“ack”.*“later”/],
+  ['another type for some', { other: REFUSAL, others: 10 }, {}, 'not-measured', /“ack”.*“later”/],
+  ['a reply that calls itself an error', { reply: { ...REFUSAL, name: '200 error' } }, {}, 'regression', /200 error/],
+  ['errors on both sides', {}, { reply: HTTP_500 }, 'no-regression', /RTT/],
   ['requests without an RTT on both sides', {}, { lost: 100, ...UNTIMED }, 'not-measured', /./],
   ['a quick encrypted reply of another size', { reply: { ...ACK, bytes: 30 }, time: 0.1 }, ENCRYPTED, 'not-measured', /30 B instead of 10 B/],
   ['a longer encrypted reply', { reply: { ...ACK, bytes: 30 } }, ENCRYPTED, 'no-regression', /RTT/],
-  ['another timed request', { requestKinds: [SYNC, PING] }, TWO_KINDS, 'not-measured', /11 B.*900 B/],
-  ['a rarer request without replies', { requestKinds: [PING], unpairedShare: 0.05 }, TWO_KINDS, 'not-measured', /900 B/],
-  ['a rarer request that is no longer sent', { requestKinds: [PING] }, TWO_KINDS, 'no-regression', /RTT/],
+  ['another timed request', table({ isTimed: undefined }, { isTimed: true }), table(), 'not-measured', /0x01 and UDP 0x03/],
+  ['untimed errors', table({}, { replies: [{ ...HTTP_500, count: 24 }] }), table(), 'regression', /0 % of the requests of UDP 0x03.*HTTP 500/],
+  ['untimed losses', table({}, { replies: [{ ...STATE, count: 18 }], unanswered: 6 }), table(), 'regression', /75.* of UDP 0x03/],
+  ['an untimed kind without replies', table({}, ONE_WAY), table(), 'regression', /0 % of the requests of UDP 0x03/],
+  ['another untimed type of reply', table({}, { replies: [numbered(9)] }), table(), 'not-measured', /0x04.*0x09/],
+  ['a lost echo', table({ isEchoed: false }), table(), 'not-measured', /echo/],
+  ['a tenth of the probes', table({ count: 12, perSecond: 6 }), table(), 'not-measured', /6.00 probes a second/],
+  ['a fifth fewer probes', table({ count: 96, perSecond: 48 }), table(), 'no-regression', /RTT/],
+  ['members that nobody probes', table({ links: linksOf('ab', 'ba', 'ca', 'cb', 'da', 'db') }), table(), 'not-measured', /50.0 % .* are probed/],
+  ['a member that has fallen quiet', table({ links: linksOf('ab', 'ba', 'bc', 'cd', 'ca') }), table(), 'not-measured', /75.0 % .* send probes/],
+  ['a new star', table(STAR, STAR), table(), 'not-measured', /star/],
   ['heartbeats', {}, HEARTBEATS, 'inconclusive', /in place of the RTT/],
   ['a faster transport', { time: 0.5 }, QUIC, 'inconclusive', /in place of the RTT/],
 ]
 
 for (const [name, candidate, base, expected, says] of COMPARISONS)
   test(`the answer to ${name} is ${expected}`, async () => {
-    const { answer, sentence } = await decisionOn(candidate, base)
+    const { answer, sentence } = (await comparisonOf(candidate, base)).decision
     assert.equal(answer, expected, sentence)
     assert.match(sentence, says)
+  })
+
+const QUIET = {
+  warnings: [{ code: 'members-not-probing', message: 'a never probed', advice: 'x' }],
+}
+// biome-ignore format: one case per line
+const NOTES = [
+  ['the same table', table(), table(), /^$/],
+  ['a new kind', table(), table({}, null), /also sends UDP 0x03/],
+  ['a kind that is gone', table({}, null), table(), /no longer sends UDP 0x03/],
+  ['a renamed kind', table({}, { name: 'UDP 0x07' }), table(), /UDP 0x07 in place of UDP 0x03/],
+  ['a kind that is too rare to pair', table({}, { ...ONE_WAY, count: 2, perSecond: 1 }), table(), /1.00 times a second instead of 12.0/],
+  ['errors on both sides', {}, table({}, { replies: [{ ...HTTP_500, count: 24 }] }), /both sides, UDP 0x03 gets errors .HTTP 500/],
+  ['a star on both sides', {}, table(STAR, STAR), /both sides, 3 of 4 members talk only to/],
+  ['a quiet member on both sides', {}, QUIET, /a never probed/],
+]
+
+for (const [name, candidate, base, says] of NOTES)
+  test(`${name} passes, with at most a note`, async () => {
+    const { decision, warnings } = await comparisonOf(candidate, base)
+    const notes = warnings.filter(({ code }) => /habit|exchanges/.test(code))
+    assert.equal(decision.answer, 'no-regression', decision.sentence)
+    assert.match(notes.map(({ message }) => message).join(), says)
   })
 
 test('another type of reply is a finding, which a bisection also reports', () => {
@@ -128,20 +192,20 @@ test('another type of reply is a finding, which a bisection also reports', () =>
 })
 
 test('a new wire format is the same request, also in runs of several lengths', () => {
-  const side = (bytes: number) =>
-    [2, 2, 2, 6, 6].map((durationS) => {
-      const kind = { ...PING, requestBytes: bytes, replyBytes: bytes, count: 50 * durationS }
-      return run({ durationS, requestKinds: [kind] })
-    })
-  assert.deepEqual(unjudgedRequests({ base: side(80), candidate: side(8) }), [])
+  const side = (name: string, requestBytes: number) =>
+    [2, 2, 2, 6, 6].map((seconds) => run(table({ name, requestBytes, count: 60 * seconds })))
+  assert.deepEqual(
+    unjudgedRequests({ base: side('UDP ping', 80), candidate: side('UDP 0x01', 8) }),
+    [],
+  )
 })
 
 test('equal sides that lose requests in bursts are hardly ever called worse', () => {
   const random = seededRandom(1)
   const side = () =>
     times(BLOCKS, () => run({ lost: random() < 0.2 ? Math.ceil(30 * random()) : 0 }))
-  const states = times(200, () => heldExchange({ base: side(), candidate: side() }).state)
-  assert.ok(states.filter((state) => state === 'fewer').length <= 1)
+  const states = times(200, () => heldRows({ base: side(), candidate: side() })[0].verdict)
+  assert.ok(states.filter((state) => state === 'regression').length <= 1)
 })
 
 test('a run gets no ✓ for lost, refused or untimed requests, unlike for heartbeats', () => {

@@ -103,6 +103,54 @@ test('an HTTP/1 response is one message until its connection is upgraded', () =>
   )
 })
 
+test('a reset stream is an error, and so is a gRPC reply without its status', async () => {
+  const begin = (stream, waitForTrailers = true) =>
+    stream.respond({ ':status': 200, 'content-type': 'application/grpc' }, { waitForTrailers })
+  const finish = (stream, trailers) => {
+    begin(stream)
+    stream.on('wantTrailers', () => stream.sendTrailers(trailers)).end(grpcMessage(3))
+  }
+  const answers = [
+    (stream) => finish(stream, { 'grpc-status': 0 }),
+    (stream) => finish(stream, { other: 1 }),
+    (stream) => stream.close(2),
+    (stream) => {
+      begin(stream)
+      stream.write(grpcMessage(3), () => stream.destroy(new Error()))
+    },
+    (stream) => {
+      begin(stream, false)
+      stream.end(grpcMessage(3))
+    },
+    (stream) => finish(stream, { 'grpc-status': 0 }),
+  ]
+  const [near, far] = duplexPair()
+  const chunks: Buffer[] = []
+  const server = http2.createServer()
+  server.on('stream', (stream, headers) =>
+    answers[headers[':path'].slice(1)](stream.on('error', () => {})),
+  )
+  server.emit('connection', far)
+  near.on('data', (chunk) => chunks.push(chunk))
+  const client = http2.connect('http://member', { createConnection: () => near })
+  for (const at of answers.keys())
+    await new Promise((resolve) =>
+      client
+        .request({ ':path': `/${at}` })
+        .on('error', () => {})
+        .on('close', resolve)
+        .resume(),
+    )
+  client.destroy()
+  far.destroy()
+  const segment = segmentOf(Buffer.concat(chunks))
+  const calls = Map.groupBy(framingOf(segment).read(segment, 0), ({ call }) => call)
+  assert.deepEqual(
+    [...calls.values()].map((parts) => parts.findLast(({ status }) => status !== undefined).status),
+    ['', 'no gRPC status', 'stream reset', 'stream reset', 'no gRPC status', ''],
+  )
+})
+
 test('an error status is read from HTTP/1, from HTTP/2’s headers and from gRPC’s trailers', async () => {
   const answers = [[200], [500], [503], [503], [200, 0], [200, 13], [200, 13]]
   const [near, far] = duplexPair()

@@ -1,71 +1,17 @@
 /** What is timed in scripted traffic whose RTT is known, and when the packets cast doubt on it. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { median } from 'simple-statistics'
 import { doubtFinding } from '../../../../analysis/metrics/latency/doubt-finding.ts'
-import type { TimedKind } from '../../../../analysis/records/round-trip.ts'
-import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
-import { CycleInference } from '../../../../harness/cluster/packets/cycle-inference.ts'
-import { ipPacket } from '../../../support/ip-packet.ts'
-
-/** The prober sends it, or its target sends it `back` or to a `third` member. */
-type Step = readonly [afterMs: number, way: 'out' | 'back' | 'third', content: string]
-type Script = (tick: number, member: number) => readonly Step[]
-type Setting = { ticks?: number; periodMs?: number; protocol?: 'udp' | 'tcp'; choice?: TimedKind }
-
-const MEMBERS = 4
-const PUSH = 24
-const random = seededRandom(1)
-const noise = (bytes: number): string =>
-  String.fromCharCode(...Array.from({ length: bytes }, () => 128 + 128 * random()))
-const typed = (type: number, tick: number, bytes: number): string =>
-  String.fromCharCode(type, tick).padEnd(bytes, '\0')
-const PROBE: Script = (tick) => [
-  [0, 'out', typed(1, tick, 32)],
-  [1, 'back', typed(2, tick, 32)],
-]
-
-function observe(
-  script: Script,
-  { ticks = 30, periodMs = 1000, protocol = 'udp', choice }: Setting = {},
-) {
-  const addressOf = (member: number, port: number): string =>
-    `10.0.0.${1 + (member % MEMBERS)}:${port}`
-  const messages = Array.from({ length: MEMBERS * ticks }, (_, index) => {
-    const [member, tick] = [index % MEMBERS, Math.floor(index / MEMBERS)]
-    const step = tick % (MEMBERS - 1)
-    const [own, target] = [addressOf(member, 40_000), addressOf(member + 1 + step, 9000)]
-    const third = addressOf(member + 1 + ((step + 1) % (MEMBERS - 1)), 9000)
-    const ends = { out: [own, target], back: [target, own], third: [target, third] }
-    return script(tick, member).map(([afterMs, way, content]) => ({
-      sentNs: Math.round(1e6 * (periodMs * (tick + 0.23 * member) + afterMs)),
-      from: ends[way][0],
-      to: ends[way][1],
-      payload: Buffer.from(content, 'latin1'),
-    }))
-  })
-  const inference = new CycleInference(true, choice)
-  const sequences = new Map<string, number>()
-  for (const { sentNs, ...message } of messages.flat().sort((a, b) => a.sentNs - b.sentNs)) {
-    const bytes = ipPacket({ protocol, ...message })
-    const sequence = sequences.get(message.from + message.to) ?? 0
-    sequences.set(message.from + message.to, sequence + message.payload.length)
-    if (protocol === 'tcp') bytes.fill(PUSH, 33, 34).writeUInt32BE(sequence, 24)
-    inference.add({ sentNs, arrivesNs: sentNs, bytes })
-  }
-  const cycles = inference.analyze(1e6 * periodMs * ticks, (host) => host)
-  const rttsMs = cycles.flatMap(({ transit, answer }) =>
-    answer ? (answer.atNs - transit.sentNs) / 1e6 : [],
-  )
-  const { doubt, responseTimes, outcomes } = inference
-  return {
-    timed: [rttsMs.length, rttsMs.length && median(rttsMs)],
-    doubt,
-    outcomes,
-    kinds: responseTimes.requestKinds,
-    unpairedShare: responseTimes.unpairedShare,
-  }
-}
+import {
+  noise,
+  observe,
+  PROBE,
+  random,
+  type Script,
+  type Setting,
+  type Step,
+  typed,
+} from '../../../support/scripted-traffic.ts'
 
 test('a request is timed from its first write until the last of its reply', () => {
   const inParts: Script = (tick) => [
@@ -119,7 +65,7 @@ test('eight rare probes have an RTT, and the advice gives enough for a ✓', () 
   assert.deepEqual([few.timed, few.doubt], [[7, 1], 'few'])
   const { code, advice } = doubtFinding(few.doubt, few.kinds, 20)
   const ticks = Number(/(\d+)s/.exec(advice)[1]) / 10
-  assert.deepEqual([code, observe(PROBE, { ...rare, ticks }).doubt], ['few-requests', undefined])
+  assert.deepEqual([code, observe(PROBE, { ...rare, ticks }).doubt], ['few-requests', 'unnamed'])
 })
 
 test('rare heartbeats whose timers fire together have no RTT', () => {
@@ -190,14 +136,23 @@ test('one kind of request stays one, although one member names itself at length 
   assert.deepEqual([timed[0], kinds.length], [120, 1])
 })
 
-test('a third step is no unanswered message', () => {
+test('a third step is a one-way message', () => {
   const inThreeSteps: Script = (tick) => [
     [0, 'out', `syn ${tick}`],
     [5, 'back', `synack ${tick}`],
     [6, 'out', `ack ${tick}`],
   ]
-  const { timed, doubt, unpairedShare } = observe(inThreeSteps, { protocol: 'tcp' })
-  assert.deepEqual([timed, doubt, unpairedShare], [[120, 5], undefined, 0])
+  const { timed, exchanges } = observe(inThreeSteps, { protocol: 'tcp' })
+  assert.deepEqual(
+    [timed, exchanges.map(({ name, isOneWay }) => [name, isOneWay])],
+    [
+      [120, 5],
+      [
+        ['TCP syn', undefined],
+        ['TCP ack', true],
+      ],
+    ],
+  )
 })
 
 test('errors are counted beside the acks, and ignored pings as unanswered', () => {
@@ -233,7 +188,6 @@ const DOUBTFUL: Readonly<Record<string, readonly [Script, Setting?]>> = {
       ...PROBE(tick, member),
     ],
   ],
-  relayed: [(tick, member) => [...PROBE(tick, member), [0.3, 'third', noise(60)]]],
   receipt: [
     (tick) => [
       [0, 'out', typed(1, tick, 80)],
@@ -244,10 +198,12 @@ const DOUBTFUL: Readonly<Record<string, readonly [Script, Setting?]>> = {
 }
 
 for (const [expected, [script, setting]] of Object.entries(DOUBTFUL)) {
-  const code = ['unpaired', 'relayed'].includes(expected) ? 'timed-request' : 'probe-unproven'
-  test(`the doubt "${expected}" gives ${code}, unless the requests are named pings`, () => {
+  test(`the doubt "${expected}" denies the RTT, unless the requests are named pings or the user has chosen them`, () => {
     const { doubt, kinds } = observe(script, setting)
-    assert.deepEqual([doubt, doubtFinding(doubt, kinds, 30).code], [expected, code])
+    const { code, advice } = doubtFinding(doubt, kinds, 30)
+    assert.deepEqual([doubt, code], [expected, 'probe-unproven'])
+    const chosen = observe(script, { choice: /--probe '(.*?)'/.exec(advice)[1] })
+    assert.deepEqual([chosen.doubt, chosen.timed[0]], [undefined, 120])
     const named: Script = (tick, member) =>
       script(tick, member).map(([ms, way, content]) => [
         ms,
@@ -258,7 +214,26 @@ for (const [expected, [script, setting]] of Object.entries(DOUBTFUL)) {
   })
 }
 
-test('plain probes of an unknown format raise no doubt', () => {
-  for (const protocol of ['udp', 'tcp'] as const)
-    assert.equal(observe(PROBE, { protocol }).doubt, undefined)
+test('a delta that the peer’s own digest follows at once is no receipt', () => {
+  const scuttlebutt: Script = (tick) => [
+    [0, 'out', typed(1, tick, 200)],
+    [0.2, 'back', typed(2, tick, 8)],
+    [0.25, 'back', typed(3, 0, 200)],
+  ]
+  const { doubt, kinds, timed } = observe(scuttlebutt)
+  assert.deepEqual([timed, doubtFinding(doubt, kinds, 30)], [[120, 0.2], undefined])
+})
+
+test('our choice and the flag are named only if another kind could be the probe', () => {
+  const withSyncs: Script = (tick, member) => [
+    ...PROBE(tick, member),
+    [100, 'out', typed(3, tick, 300)],
+    [104, 'back', typed(4, tick, 300)],
+  ]
+  const [alone, beside] = [PROBE, withSyncs].map((script) => {
+    const { doubt, kinds } = observe(script)
+    return doubtFinding(doubt, kinds, 30)
+  })
+  assert.deepEqual([alone, beside.code], [undefined, 'timed-request'])
+  assert.match(beside.message, /UDP 0x01 .*--probe/)
 })

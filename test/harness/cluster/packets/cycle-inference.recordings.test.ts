@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { responseTimes } from '../../../../analysis/metrics/inference/request-kinds.ts'
 import {
   assertTrueRtt,
   assertWithin,
@@ -20,13 +21,13 @@ for (const recording of recordings)
 test('an echo counts although the warm-up had too few pings to show it', () => {
   const { inference } = replay(recordings.find(({ name }) => name === 'star.steady'))
   assert.deepEqual(
-    [[...inference.assumptions], inference.responseTimes.unpairedShare],
+    [[...inference.assumptions], responseTimes(inference.exchanges).unpairedShare],
     [['probe'], 0],
   )
 })
 
 function responseTimesOf(name: string) {
-  return replay(recordings.find((one) => one.name === name)).inference.responseTimes
+  return responseTimes(replay(recordings.find((one) => one.name === name)).inference.exchanges)
 }
 
 test('a long poll is timed from its request, and not from its response to the next one', () => {
@@ -45,7 +46,7 @@ test('the wait for a delayed acknowledgement is found only where Nagle’s algor
 
 test('a gRPC method has its own row, and the one that is called Ping gives the RTT', () => {
   const { inference } = replay(recordings.find(({ name }) => name === 'grpc.go-two-methods'))
-  const { requestKinds, unpairedShare } = inference.responseTimes
+  const { requestKinds, unpairedShare } = responseTimes(inference.exchanges)
   assert.deepEqual(
     requestKinds.map(({ p50 }) => p50 > 0.005),
     [true, false],

@@ -1,6 +1,7 @@
 /** Inference from packets, for members that send every message from a new socket. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { responseTimes } from '../../../../analysis/metrics/inference/request-kinds.ts'
 import { UNKNOWN_MEMBER } from '../../../../analysis/records/traffic.ts'
 import { CycleInference } from '../../../../harness/cluster/packets/cycle-inference.ts'
 import { LiveObserver } from '../../../../harness/cluster/packets/live-observer.ts'
@@ -87,7 +88,7 @@ test('inferred cycles hold no payload', () => {
   for (const packet of packetsOf(transfers, NETWORKS.virtual)) inference.add(packet)
   const cycles = inference.analyze(7e9, NETWORKS.virtual.memberAt)
   assert.equal(cycles.length, probes.length)
-  assert.ok(!JSON.stringify([cycles, inference.responseTimes]).includes(SECRET))
+  assert.ok(!JSON.stringify([cycles, inference.exchanges]).includes(SECRET))
 })
 
 test('pings replace the syncs that were reported before the first of them appeared', () => {
@@ -138,7 +139,10 @@ test('answered datagrams are not taken for the probes beside pings over TCP', ()
   }
   inference.analyze(7e9, memberAt)
   assert.deepEqual(
-    inference.responseTimes.requestKinds.map(({ transport, count }) => [transport, count]),
+    responseTimes(inference.exchanges).requestKinds.map(({ transport, count }) => [
+      transport,
+      count,
+    ]),
     [
       ['tcp', 120],
       ['udp', 120],
@@ -200,7 +204,7 @@ test('the unpaired share is that of the one-way messages since the warm-up', () 
     const sent = transfers.filter((one) => paired.has(one) || one.sentNs < gossipUntilNs)
     for (const packet of packetsOf(sent, NETWORKS.virtual)) inference.add(packet)
     inference.analyze(7e9, NETWORKS.virtual.memberAt)
-    return inference.responseTimes.unpairedShare
+    return responseTimes(inference.exchanges).unpairedShare
   })
   assert.deepEqual(shares, [0, 3 / 5])
 })

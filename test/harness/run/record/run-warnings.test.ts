@@ -187,9 +187,13 @@ test('a member that nobody probes is named, unless the requests may not be probe
       [C, B],
     ])
       measurement.take(measuredProcess(), { ...probes(agent, 2, target, ...rows), ...more })
-    return notProbed(whole, measurement, [A, B, C])
+    return notProbed({ ...whole, perAgent: [A, B, C].map((agent) => ({ agent })) }, measurement, [
+      A,
+      B,
+      C,
+    ])
   }
-  assert.match(found(B)[0].message, /^127.0.0.1:9002 received none of .* 80 probes$/)
+  assert.match(found(B)[0].message, /^127.0.0.1:9002 received hardly any .* 60 probes each$/)
   assert.equal(runVerdict({ ...whole, warnings: found(B) }).tone, 'attention')
   assert.deepEqual(found(C), [])
   assert.deepEqual(found(B, { source: 'inferred', isAnsweredOnly: true }), [])

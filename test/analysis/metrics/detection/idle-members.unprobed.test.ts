@@ -1,9 +1,15 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { seededRandom } from '../../../../agent/runtime/random.ts'
-import { unprobedMembers } from '../../../../analysis/metrics/detection/unprobed-members.ts'
+import { unprobedMembers } from '../../../../analysis/metrics/detection/idle-members.ts'
 
-const HEALTHY = { faults: [], falsePositives: { deaths: 0 }, convergenceS: 1, world: 'local' }
+const HEALTHY = {
+  faults: [],
+  falsePositives: { deaths: 0 },
+  convergenceS: 1,
+  durationS: 30,
+  measuredUnder: {},
+}
 
 /** Each of `size` members sends `rounds` probes. `targetOf` returns the number of a target. */
 function unprobed(size, rounds, targetOf, some = {}) {
@@ -15,13 +21,10 @@ function unprobed(size, rounds, targetOf, some = {}) {
       received.set(target, (received.get(target) ?? 0) + 1)
     }
   }
-  const targets = {
-    members,
-    total: size * rounds,
-    sentBy: () => rounds,
-    receivedBy: (member) => received.get(member) ?? 0,
-  }
-  return unprobedMembers({ ...HEALTHY, ...some }, targets).map(({ member }) => member)
+  const perAgent = members.map((agent) => ({ agent }))
+  return unprobedMembers({ ...HEALTHY, perAgent, ...some }, received, members).map(
+    ({ member }) => member,
+  )
 }
 
 const neverLast = (prober) => (prober + 1) % 3
@@ -59,7 +62,9 @@ test('fixed neighbours and a preferred seed are no finding', () => {
 })
 
 test('a member is not expected to be probed if it may be unknown, removed or cut off', () => {
-  const fault = (from, to) => ({ faults: [{ from, to }] })
+  const fault = (from, to) => ({
+    faults: [{ kind: 'cut', startedAtS: 0, agreedAtS: null, from, to }],
+  })
   const excuses = [
     { convergenceS: null },
     { falsePositives: { deaths: 1 } },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { passiveMembers } from '../../../../analysis/metrics/detection/passive-members.ts'
+import { passiveMembers } from '../../../../analysis/metrics/detection/idle-members.ts'
 import { faultOf } from '../../../support/fault-of.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
