@@ -9,13 +9,15 @@ import { dirname, resolve } from 'node:path'
 import { PRESETS } from '../../agent/protocol/presets.ts'
 import { findProgram } from '../machine/command.ts'
 import { commandWords, splitVariables } from '../machine/command-words.ts'
+import { checkoutAround, isWithin } from '../machine/files/read.ts'
 import { refuse } from '../machine/option.ts'
 import type { Member } from './adapter.ts'
 import { type Filling, fillCommand } from './fill-command.ts'
+import { isProgramFile } from './fingerprint.ts'
 import { fromAdapter } from './from-adapter.ts'
 import type { Implementation, MemberOptions, Overridable, Setting } from './implementation.ts'
 import { ObservedCommand } from './observed-command.ts'
-import { launchedName, programName } from './program-name.ts'
+import { isRunner, launchedName, programName } from './program-name.ts'
 import {
   commandsIn,
   hasPlaceholder,
@@ -50,11 +52,7 @@ export function commandLine(text: string, folder?: string): Implementation {
     name: launched ?? programName(words),
     settings: placeholders.filter((name): name is Setting => name in PRESETS.default),
     overridable: OVERRIDABLE.filter((setting) => placeholders.includes(setting)),
-    prepare: () => ({
-      program: words,
-      cwd: folder,
-      ...(files[0] !== undefined && { files, checkout: dirname(files[0]) }),
-    }),
+    prepare: () => ({ program: words, cwd: folder, files, checkout: codeFolder(allWords, folder) }),
     command,
   })
   return {
@@ -88,6 +86,16 @@ export function withoutShell(text: string, folder = '.'): string {
   if (existsSync(resolve(folder, commandWords(text)[0] ?? ''))) return text
   const { prefix, command } = splitVariables(text)
   return prefix + command
+}
+
+/** The folder whose commit is that of the program. An interpreter may be in a clone of its own, and an installed program has none. */
+function codeFolder(commands: readonly string[][], folder = '.'): string | undefined {
+  const words = commands.flat().flatMap((word) => [word, ...word.split(/\s+/)])
+  const paths = words.filter((word) => !isRunner(word)).map((word) => resolve(folder, word))
+  const code = paths.filter((one) => isProgramFile(one) || (/\.jar$/.test(one) && existsSync(one)))
+  const own = code.find((path) => isWithin(checkoutAround(folder) ?? folder, path)) ?? code[0]
+  if (own !== undefined) return dirname(own)
+  return words.some(isRunner) ? resolve(folder) : undefined
 }
 
 /** Makes the path of a file in `folder` absolute, so that it can be mapped to its copy on remote hosts. */

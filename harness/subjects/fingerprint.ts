@@ -104,7 +104,7 @@ async function pathsNamedBy(script: string, cwd: string): Promise<string[]> {
     .flatMap((word) => [resolve(dirname(script), word), resolve(cwd, word)])
 }
 
-function isProgramFile(path: string): boolean {
+export function isProgramFile(path: string): boolean {
   const mode = modeOf(path)
   return mode !== undefined && (SCRIPT.test(path) || (mode & 0o111) !== 0)
 }

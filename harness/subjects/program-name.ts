@@ -47,6 +47,13 @@ export function launchedName(words: readonly string[], folder: string): string |
   return NAMED_PROGRAM.exec(rest.join(' '))?.[1] ?? basename(folder)
 }
 
+/** Whether the word is an interpreter or a launcher, which may find the program in the working directory. */
+export function isRunner(word: string): boolean {
+  const name = basename(word)
+  if (name === 'env' || SHELL.test(name) || OWN_NODE.test(word)) return false
+  return INTERPRETER.test(name) || LAUNCHER.test(name)
+}
+
 /** Whether the word at `index` is the script of `sh -c`. */
 export function isShellScript(words: readonly string[], index: number): boolean {
   const hasShell = words.slice(0, index).some((word) => SHELL.test(basename(word)))

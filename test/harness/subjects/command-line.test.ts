@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { dirname, join, relative } from 'node:path'
 import { describe, test } from 'node:test'
 import { configFrom } from '../../../agent/protocol/presets.ts'
 import { commandLine } from '../../../harness/subjects/command-line.ts'
 import { joinCommands } from '../../../harness/subjects/typed-commands.ts'
+import { temporaryFolder } from '../../support/temporary-folder.ts'
 
 const MEMBER = {
   addresses: ['10.77.0.3:9000'],
@@ -124,12 +127,38 @@ describe('a command that starts members', () => {
     ])
   })
 
-  test('identifies its program file, and the checkout that contains it', async () => {
-    const open = async (text: string) =>
-      commandLine(`${text} {address} {seeds}`).open('lan', () => {})
-    const { files, checkout } = await open('env test/architecture.test.ts')
-    assert.deepEqual([files, checkout], [['test/architecture.test.ts'], 'test'])
-    assert.equal((await open('mine')).checkout, undefined)
+  test('identifies its program file', async () => {
+    const { files } = await commandLine('env test/architecture.test.ts').open('lan', () => {})
+    assert.deepEqual(files, ['test/architecture.test.ts'])
+  })
+
+  test('has the checkout of its code, and not that of its interpreter or settings', async () => {
+    await using root = await temporaryFolder()
+    const executables = ['env/bin/python', 'env/bin/node', 'env/bin/pypy', 'other/ringd', 'own/a']
+    for (const name of [...executables, 'own/m.py', 'own/m.ts', 'own/s.json', 'other/m.jar']) {
+      const path = join(root.path, name)
+      mkdirSync(dirname(path), { recursive: true })
+      writeFileSync(path, '', { mode: executables.includes(name) ? 0o755 : 0o644 })
+    }
+    for (const [command, expected] of [
+      ['python3 m.py', 'own'],
+      ['../env/bin/python m.py', 'own'],
+      ['../env/bin/python -m ring', 'own'],
+      ['../env/bin/node .', 'own'],
+      ['../env/bin/pypy m.py', 'own'],
+      ['npx tsx m.ts', 'own'],
+      ['go run .', 'own'],
+      ['java -cp ../other/m.jar:out Main', 'own'],
+      ['taskset -c 0 ./a', 'own'],
+      ["sh -c 'cat | python3 m.py'", 'own'],
+      ['java -jar ../other/m.jar', 'other'],
+      ['../other/ringd --config ./s.json', 'other'],
+      ['serf agent -config-file ./s.json', undefined],
+      ["A=b sh -c 'serf agent'", undefined],
+    ]) {
+      const { checkout } = await commandLine(command, join(root.path, 'own')).open('lan', () => {})
+      assert.equal(checkout && relative(root.path, checkout), expected, command)
+    }
   })
 
   test('is refused for an unknown placeholder', () => {
