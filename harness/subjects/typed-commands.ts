@@ -2,6 +2,7 @@
 import { statSync } from 'node:fs'
 import { shellWord } from '../../analysis/formatting/shell-word.ts'
 import { command, type Option, refuse } from '../machine/option.ts'
+import { readText, unlessGone } from '../machine/process-info.ts'
 
 /** A line with only a semicolon is valid neither in a command nor in a shell script that it quotes. */
 const SEPARATOR = '\n;\n'
@@ -9,6 +10,9 @@ export const PLACEHOLDER = /\{(\w+)\}/g
 export const SEED_HOST_PLACEHOLDERS = ['seeds', 'peers', 'seed', 'seedHost']
 export const SEED_PLACEHOLDERS = [...SEED_HOST_PLACEHOLDERS, 'seedPorts', 'peerPorts', 'seedPort']
 export const USUAL_MEMBERS = 4
+/** The key that every Compose file or Kubernetes manifest has, in YAML or JSON. */
+const MANIFEST_KEY = /^(?: *")?(?:services|apiVersion)"?:|[{,]"apiVersion":/m
+const MANIFEST_BYTES_MAX = 1024 ** 2
 
 export function joinCommands(commands: readonly string[]): string {
   return commands.join(SEPARATOR)
@@ -16,6 +20,7 @@ export function joinCommands(commands: readonly string[]): string {
 
 /** The subject that the arguments of a command line name. Several must all be commands, and not the words of one without quotes. */
 export function subjectIn(args: readonly string[]): string | undefined {
+  for (const path of args) refuseManifest(path)
   const isCommand = (text: string): boolean => /[\s{]/.test(text) || isExecutableFile(text)
   const stray = args.length > 1 ? args.toReversed().find((one) => !isCommand(one)) : undefined
   if (stray !== undefined) {
@@ -25,6 +30,19 @@ export function subjectIn(args: readonly string[]): string | undefined {
     )
   }
   return args.length === 0 ? undefined : joinCommands(args)
+}
+
+/** Goes by the content, because a manifest may have any name and mode. */
+function refuseManifest(path: string): void {
+  const stats = unlessGone(undefined, () => statSync(path))
+  const text = stats?.isFile() && stats.size < MANIFEST_BYTES_MAX ? readText(path) : ''
+  const isProgram = /^#!|\0/.test(text) || /\.[cm]?[jt]s$/.test(path)
+  const key = isProgram ? undefined : MANIFEST_KEY.exec(text)?.[0]
+  if (key === undefined) return
+  refuse(
+    `${path} is a ${key.includes('services') ? 'Compose file' : 'Kubernetes manifest'}, and swimbench starts programs, not containers`,
+    "Give one container's command instead, with placeholders for its host names and ports: './mine --bind {address} --join {seed}'.",
+  )
 }
 
 function isExecutableFile(path: string): boolean {
