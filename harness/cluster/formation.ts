@@ -48,6 +48,7 @@ export type Forming = Pick<ClusterOptions, 'program' | 'protocol' | 'signal'> & 
   readonly hosts?: Hosts | undefined
   /** Aborted with the error if the network between the members fails. */
   readonly networkLost: AbortSignal
+  readonly unresolved?: () => Formation | undefined
 }
 
 /** Allowed on top of the join timeout, because starting members costs CPU. */
@@ -57,6 +58,8 @@ const FIRST_SYNC_MS_MAX = 60_000
 /** When the sockets of a cluster that has not converged are first read. Members whose packets cannot be seen get this long to join. */
 export const FIRST_LOOK_MS = 1000
 const CONTACT_POLL_MS = 500
+/** The deadline for silent members whose host names are `unresolved`. Some programs probe only every ten seconds. */
+const UNRESOLVED_MS = 10_000
 const EXIT_MS_MAX = 1000
 const REDUCE_LOAD =
   'Use fewer --nodes or --agents-per-process, a longer --probe-interval, --gossip-interval and --suspicion, or more machines (--hosts).'
@@ -107,6 +110,9 @@ export async function awaitFormation(
       if (haveMet && !isDecided())
         return { kind: 'unobserved', contactMs: waitedMs + CONTACT_POLL_MS }
       if (await endsWithin(CONTACT_POLL_MS)) break
+      const unresolved = waitedMs >= UNRESOLVED_MS && forming.unresolved?.()
+      const isolated = unresolved && (await withoutContact(cluster, forming))
+      if (isolated && isolated.kind === 'partial' && isolated.isSilent) return isolated
     }
   }
   if (networkLost.aborted)
@@ -143,7 +149,8 @@ async function withoutContact(cluster: ProcessCluster, forming: Forming): Promis
   const message = `after ${formatNumber(forming.deadlineMs / 1000)} s, not every member had sent a packet to another`
   const advice = (await diagnoseCluster(cluster, forming)) ?? null
   const evidence = await readNetworkEvidence(cluster, forming)
-  const isSilent = silentMembers(evidence).length === evidence.sockets.length
+  const isSilent =
+    doAllSend(evidence) === false && silentMembers(evidence).length === evidence.sockets.length
   return { kind: 'partial', problem: { code: 'members-isolated', message, advice }, isSilent }
 }
 

@@ -39,7 +39,7 @@ const PORT_MAX = 65_535
 const NAMED_PORTS_MAX = 3
 /** An address, or the first of a list, with the option or variable that it is the value of. */
 const ADDRESS_ARGUMENT =
-  /(?:(?<=\s)(?<option>-[\w.-]+ |[\w.-]+=)|\s)(?:(?:udp|tcp):\/\/)?(?<host>localhost|\d+(?:\.\d+){3})(?::(?<port>\d+))?(?=[\s,]|$)/g
+  /(?:(?<=\s)(?<option>-[\w.-]+ |[\w.-]+=)|\s)(?:(?:udp|tcp):\/\/)?(?<host>localhost|\d+(?:\.\d+){3}|[a-z][\w.-]*(?=:\d{4}))(?::(?<port>\d+))?(?=[\s,]|$)/g
 /** Another option, such as --metrics, has the address of something else. A single letter counts if it abbreviates join, seed, peer, bootstrap, introducer or contact. */
 const SEED_OPTION =
   /^-[jspbic] |seed|join|peer|boot|intro|contact|member|cluster|known|connect|node/i
@@ -184,7 +184,7 @@ function toldBy(text: string): Told {
   }
 }
 
-function namedAddresses(command: string): NamedAddress[] {
+export function namedAddresses(command: string): NamedAddress[] {
   const text = ` ${commandWords(command).join(' ')}`
   return [...text.matchAll(ADDRESS_ARGUMENT)].flatMap(({ groups = {} }) => {
     const { option, host = '' } = groups

@@ -20,6 +20,7 @@ import {
 import { watchStart } from './stuck-member.ts'
 import { sharesHost } from './table.ts'
 import { testTraffic } from './test-traffic.ts'
+import { RESOLVER_ERROR, unresolvedName } from './unresolved-name.ts'
 
 /** What a trial needs of its search. */
 export type Referee = Pick<Forming, 'program' | 'protocol'> & {
@@ -39,6 +40,7 @@ const LINES_KEPT = 200
 const AFTER_BINDING_MS = 500
 /** The others are started in the same way. */
 const WATCHED_MEMBERS = 4
+const STOPPED_KINDS = ['exited', 'late', 'waits']
 
 export class Trial implements ProcessObserver, Disposable {
   /** The row, with the members' own addresses once they have been found. */
@@ -54,6 +56,7 @@ export class Trial implements ProcessObserver, Disposable {
   readonly #abandoned = new AbortController()
   readonly #ended = new AbortController()
   readonly #output = new Map<LaunchedProcess, string[]>()
+  #resolverError: string | undefined
   #isFormed = false
   #isHurried = false
 
@@ -69,6 +72,7 @@ export class Trial implements ProcessObserver, Disposable {
     if (this.hasPassed || this.#referee.program.typedCommand === undefined) return
     // A member that waits for input may crash when we end that.
     if (process.isToldToEnd) return
+    if (RESOLVER_ERROR.test(text)) this.#resolverError ??= text
     const lines = this.#output.get(process) ?? []
     if (lines.push(text) > LINES_KEPT) lines.shift()
     this.#output.set(process, lines)
@@ -94,7 +98,8 @@ export class Trial implements ProcessObserver, Disposable {
     // A member may bind its port before it looks at its seed, and one that is alone has formed its cluster by then.
     if (cluster.slots.length === 1 && patienceMs !== undefined)
       await cluster.until(() => cluster.brokenBy !== undefined, AFTER_BINDING_MS, forming.signal)
-    const formation = await awaitFormation(cluster, forming)
+    const unresolved = () => unresolvedName(forming.program.typedCommand, this.#resolverError)
+    const formation = await awaitFormation(cluster, { ...forming, unresolved })
     const mustWait = this.#referee.awaitsTest && formation.kind === 'unobserved'
     if (mustWait && !(await test) && this.hasPassed === false) {
       const message = 'the members sent no packet after their first ones'
@@ -120,14 +125,20 @@ export class Trial implements ProcessObserver, Disposable {
       cluster,
       await (isIsolated ? ofSilent(cluster, forming, forming.deadlineMs) : ofBroken(cluster)),
     )
-    return formation.problem
-      ? { ...formation, problem: this.explain(formation.problem) }
-      : formation
+    if (formation.problem === undefined) return formation
+    const cause = formation.isSilent ? unresolved() : undefined
+    return cause ?? { ...formation, problem: this.explain(formation.problem) }
   }
 
-  /** The problem of the last attempt, as that of the whole search. A single exit says enough by itself. */
+  /** The problem of the last attempt, as that of the whole search. A single exit says enough by itself, and so does a resolver's error in a crash report or last line. */
   explain(problem: Finding): Finding {
     const { tried, program } = this.#referee
+    const isStopped = tried.every(({ failure }) => STOPPED_KINDS.includes(failure.kind))
+    const outputs = tried.map((one) => one.lastWords().filter((line) => !/^exit status/.test(line)))
+    const reasons = outputs.flatMap((lines, at) => lines.slice(tried[at]?.crashMessage() ? 0 : -1))
+    const error = isStopped && reasons.find((line) => RESOLVER_ERROR.test(line))
+    const unresolved = error && unresolvedName(program.typedCommand, error)
+    if (unresolved) return unresolved.problem as Finding
     // Until its own port is known, that problem calls a member by an address that it never had.
     const kinds =
       this.recipe.ownAddresses === 'unknown' ? ['hopeless'] : ['hopeless', 'exited', 'unreachable']
@@ -142,17 +153,18 @@ export class Trial implements ProcessObserver, Disposable {
     if (this.#stop.aborted) return
     this.hasPassed = false
     const shown = new Set([0, member?.number ?? 1])
-    const attempt: SeenAttempt = {
+    const isHopeless = kind === 'silent' && unresolvedName(this.#referee.program.typedCommand)
+    const note = this.#referee.failed({
       row: this.#row,
-      failure: { kind, isOfFirst: member?.number === 0 },
+      failure: { kind: isHopeless ? 'hopeless' : kind, isOfFirst: member?.number === 0 },
       commands: [...shown].flatMap((at) =>
         commandOfMember(this.#referee, this.recipe, cluster, at),
       ),
       seen,
       lastWords: () => (member ? this.#lastWordsOf(member) : []),
       crashMessage: () => member?.unexpectedExit?.report?.message,
-    }
-    this.#abandon(this.#referee.failed(attempt))
+    })
+    if (note !== undefined) this.#abandoned.abort(new Error(note))
   }
 
   /** For a measurement that ends before the test does. The packets so far are judged. Silence still gets all its time. */
@@ -201,10 +213,6 @@ export class Trial implements ProcessObserver, Disposable {
     const unfinished =
       process.condition === 'died' ? '' : maskLog(plainLine(process.unfinishedLine))
     return lastLinesIn([...(this.#output.get(process) ?? []), unfinished].join('\n'))
-  }
-
-  #abandon(note: string | undefined): void {
-    if (note !== undefined) this.#abandoned.abort(new Error(note))
   }
 
   get #stop(): AbortSignal {
