@@ -57,7 +57,7 @@ export async function observeMembers(trial: Trial, observer: TrialObserver): Pro
     if (cluster.processes.some(({ exit }) => exit?.hasForked))
       throw new UserError(cluster.brokenBy ?? 'the command exited', { suggestion: FORKED_ADVICE })
     // A later trial explains the exit of an adapter's member better, and can judge members that report their views.
-    if (formation.kind === 'broken' && program.typedCommand !== undefined && !reportsViews)
+    if (formation.kind === 'broken' && program.typedCommand && !(reportsViews && cluster.brokenBy))
       throw new UserError(message, { suggestion: advice ?? undefined })
     if (formation.kind === 'partial' && !reportsViews)
       throw new UserError('the members do not reach each other', { suggestion: advice ?? message })

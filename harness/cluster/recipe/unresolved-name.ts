@@ -17,6 +17,6 @@ export function unresolvedName(command = '', error?: string): Formation | undefi
   const known = readText('/etc/hosts').split(/\s+/)
   const seeds = namedAddresses(maskCommand(command)).filter(({ isWordedAsSeed }) => isWordedAsSeed)
   const seen = error ?? seeds.find(({ host }) => /^[a-z]/.test(host) && !known.includes(host))?.host
-  if (seen === undefined) return undefined
-  return brokenFormation(`a host name does not resolve (${seen.trim()})`, USE_PLACEHOLDERS)
+  const reason = `a host name does not resolve (${seen?.trim()}), so use {seed} or {host} in its place`
+  return seen === undefined ? undefined : brokenFormation(reason, USE_PLACEHOLDERS)
 }

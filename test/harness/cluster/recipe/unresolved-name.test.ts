@@ -8,7 +8,7 @@ import {
 const ERROR = 'Error: getaddrinfo EAI_AGAIN ring-1'
 
 const quoteOf = (command, error) =>
-  unresolvedName(command, error)?.problem.message.match(/\((.*)\)$/)[1]
+  unresolvedName(command, error)?.problem.message.match(/\((.*)\)/)[1]
 
 test('the errors of resolvers are recognized, and those of build tools are not', () => {
   for (const line of [
