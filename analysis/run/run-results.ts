@@ -34,7 +34,8 @@ export function resultsOfRun(record: RunRecord): RunResults {
   const hasOtherOutcomes =
     !!outcomes?.unread || !!outcomes?.unanswered || errorsIn(outcomes).length > 0
   // Requests without a timer have outcomes, but no count of timeouts.
-  const hasNoTimeout = timedOut === null ? !!outcomes?.replies.length : timedOut === 0 && !!sent
+  const hasNoTimeout =
+    timedOut === null ? !!record.rtt && !!outcomes?.replies.length : timedOut === 0 && !!sent
   const healings = !hasCrashes && reportedStates(record).failures ? healingsOf(faults) : undefined
   return {
     hasFigures: Boolean(record.rtt?.count || record.traffic?.packetsPerMemberPerSecond),

@@ -82,7 +82,7 @@ export const GROUPS: readonly Group[] = [
       'Continue an interrupted comparison with `--resume latest`. Otherwise measure for longer, or on a quieter machine.',
     kinds: `interrupted stopped-early inconclusive updates-unjudged cost-unfinished cost-undecided
       case-undecided goal-unclear few-samples too-few-runs too-few-for-change-points newest-left-out
-      probe-unproven few-requests doubtful-runs rtt-unmeasured suspicions-unreported`,
+      probe-unproven probe-unknown few-requests doubtful-runs rtt-unmeasured suspicions-unreported`,
   },
   {
     title: 'The answer itself',

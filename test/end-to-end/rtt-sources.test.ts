@@ -1,5 +1,6 @@
 /** A program that swimbench knows nothing about gets an RTT and spans from each source. */
 import assert from 'node:assert/strict'
+import { globSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
@@ -50,8 +51,9 @@ async function measure(implementation, more = {}) {
 
 describe('probe cycles', { skip, concurrency: true }, () => {
   test('come from events if the member prints them', async () => {
-    const { source, last } = await measure(adapter(['--report=events']))
+    const { record, source, last } = await measure(adapter(['--report=events']))
     assert.deepEqual([source, last['swim.probe.source']], ['events', 'events'])
+    assert.deepEqual([record.exchanges[0].name, record.exchanges[0].links.length], ['ping', 6])
   })
 
   test('come from patterns.rtt, which does not show timeouts', async () => {
@@ -65,6 +67,16 @@ describe('probe cycles', { skip, concurrency: true }, () => {
     )
     assert.deepEqual([source, last['swim.probe.source']], ['log', 'log'])
     assert.deepEqual([record.probes.acked, record.probes.timedOut], [record.rtt.count, null])
+  })
+
+  test('are of no other exchange than the one that the adapter names', async () => {
+    await using out = await temporaryFolder()
+    const implementation = adapter([], { probe: 'GET /none' })
+    const options = { nodes: 2, warmup: '0s', duration: '1s', bareRtt: false, out: out.path }
+    await assert.rejects(run({ implementation, ...options }), /no exchange named "GET \/none"/)
+    const [file] = globSync(join(out.path, 'results/*/record.json'))
+    const { rtt, warnings } = JSON.parse(await readFile(file, 'utf8'))
+    assert.deepEqual([rtt, warnings.some(({ code }) => code === 'probe-unknown')], [null, true])
   })
 
   test('are inferred if the decoder understands no packet, which is reported', async () => {

@@ -11,6 +11,7 @@ import {
 import { VERDICT_TONES } from '../../documents/verdict-tones.ts'
 import { ABSENT, plural } from '../../formatting/format.ts'
 import { changeIntervalText, changeText, levelText } from '../../formatting/metric-text.ts'
+import { isBroken } from '../../judgement/findings/share-row.ts'
 import { isChange } from '../../judgement/rule.ts'
 import type { Comparison, Row } from '../../records/comparison.ts'
 import { rttChangeS } from '../changes/rtt-cause.ts'
@@ -97,6 +98,7 @@ function changeCell(row: Row): Cell {
   if (change === null) return ABSENT
   const text = changeText(row, change)
   if (isChange(verdict)) return { text, tone: VERDICT_TONES[verdict], look: 'strong' }
+  if (interval === null && isBroken(row)) return text
   const isUnchanged =
     verdict === 'equivalent' || (interval !== null && leaningOf(row) === undefined)
   return isUnchanged ? '~' : `${text} ?`

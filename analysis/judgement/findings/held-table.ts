@@ -1,7 +1,6 @@
 /** Holds the candidate to its base's table of exchanges, as rows of the comparison. What merely differs between the tables is a note. */
 import { mean, median } from 'simple-statistics'
-import { presentOf } from '../../documents/document.ts'
-import { formatNumber, formatPercent, listed } from '../../formatting/format.ts'
+import { formatNumber, listed } from '../../formatting/format.ts'
 import { linksIn, starIn } from '../../metrics/detection/member-links.ts'
 import { isAbout, matchKinds } from '../../metrics/inference/match-kinds.ts'
 import { countOf, summed } from '../../metrics/latency/request-counts.ts'
@@ -21,13 +20,13 @@ const RATE_RATIO_MIN = 0.6
 /** With so many probes for each member, even random targets leave hardly any member below the share of an even split. */
 const COVERAGE = { probesMin: 5, shareMin: 0.1 }
 
-/** What the timed exchange must keep: the id and the name of its row, what the share is of, and that share in one run. */
+/** What the timed exchange must keep: the id and the name of its row, the headline if it falls, and its share in one run. */
 // biome-ignore format: one row per line
 const HABITS: readonly (readonly [string, string, string, (run: RunRecord) => number | undefined])[] = [
-  ['echoed', 'Replies that echo', 'runs have replies that echo their request', echoIn],
-  ['probed', 'Members probed', 'members are probed', (run) => coverageIn(run, 'to')],
-  ['probing', 'Members that probe', 'members send probes', (run) => coverageIn(run, 'from')],
-  ['meshed', 'Members outside a star', 'members talk to more than the hub of a star', meshIn],
+  ['echoed', 'Replies that echo', "the candidate's replies no longer echo their requests", echoIn],
+  ['probed', 'Members probed', 'some members of the candidate are no longer probed', (run) => coverageIn(run, 'to')],
+  ['probing', 'Members that probe', 'some members of the candidate no longer probe', (run) => coverageIn(run, 'from')],
+  ['meshed', 'Members outside a star', "the candidate's members form a star, unlike the base's", meshIn],
 ]
 
 export function heldRows(runs: Runs): Row[] {
@@ -81,6 +80,10 @@ function counterpartsOf(side: readonly RunRecord[], runs: Runs): Counterparts[] 
   }))
 }
 
+function presentOf<Value>(values: readonly (Value | undefined)[]): Value[] {
+  return values.filter((one) => one !== undefined)
+}
+
 function timedIn({ exchanges: [first] = [] }: RunRecord): Exchange | undefined {
   return first?.isTimed ? first : undefined
 }
@@ -113,22 +116,17 @@ function rateRow(runs: Runs): Row[] {
 }
 
 function habitRows(runs: Runs): Row[] {
-  return HABITS.flatMap(([id, name, subject, shareIn]) => {
+  return HABITS.flatMap(([id, name, clause, shareIn]) => {
     const shares = onEachSide(runs, (side) => presentOf(side.map(shareIn)))
     if (shares.base.length === 0 || shares.candidate.length === 0) return []
-    const levels = onEachSide(shares, mean)
     const usual = median(shares.base)
     const below = onEachSide(shares, (all) => ({
       runs: all.length,
       failed: all.filter((one) => one < usual).length,
     }))
     const isLost = attribute(below).status === 'new'
-    return heldRow(levels, isLost ? 'denied' : 'held', {
-      id: `exchanges.${id}`,
-      name,
-      isMinor: !isLost,
-      clause: `${formatPercent(levels.candidate)} of the candidate's ${subject}, against ${formatPercent(levels.base)} of the base's`,
-    })
+    const text = { id: `exchanges.${id}`, name, clause, isMinor: !isLost }
+    return heldRow(onEachSide(shares, mean), isLost ? 'denied' : 'held', text)
   })
 }
 

@@ -43,20 +43,16 @@ export function passiveMembers(run: Run): IdleMember[] {
   )
 }
 
-/** `targets` has the number of probes that each address received. */
-export function unprobedMembers(
-  run: Run & Pick<RunRecord, 'convergenceS' | 'falsePositives' | 'world'>,
-  targets: ReadonlyMap<string, number>,
-  members: readonly string[],
-): IdleMember[] {
+/** `total` counts all probes, including those whose target is unknown. */
+export function unprobedMembers(run: RunRecord, total: number): IdleMember[] {
   // Nobody probes a member that it does not know, or takes for dead. Other findings say that.
-  if ((run.convergenceS === null && run.world !== 'simulated') || run.falsePositives.deaths)
-    return []
+  const areViewsFull = run.convergenceS !== null || run.world === 'simulated'
+  if (!areViewsFull || run.falsePositives.deaths) return []
   // A probe with an unknown target may have gone to any member.
-  const unknown = sum([...targets.values()]) - sum(members.map((one) => targets.get(one) ?? 0))
+  const unknown = total - sum(run.perAgent.map(({ probed = 0 }) => probed))
   return idleMembers(
     run,
-    ({ agent }) => (targets.get(agent) ?? 0) + unknown,
+    ({ probed = 0 }) => probed + unknown,
     () => EXPECTED_MIN.received,
   )
 }

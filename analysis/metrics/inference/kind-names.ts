@@ -32,7 +32,7 @@ export function namerFor(
     ? pairs.every(({ request, reply }) => labelledType(request) !== labelledType(reply))
     : true
   const place = pairs ? typePlace(pairs, areText)?.at : 0
-  const typeOf = [isLabelled ? labelledType : undefined, places[place ?? -1]].find(
+  const typeOf = [isLabelled ? labelledType : undefined, places[place ?? -1], labelledType].find(
     (read) => read && valuesIn(usual, read).length > 0,
   )
   // Several kinds may share the mark that makes a message a request. A second place then tells them apart.

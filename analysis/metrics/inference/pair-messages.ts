@@ -21,7 +21,7 @@ export type Transfer = {
   readonly connection?: string | undefined
   /** Identifies its HTTP call, which has a request and its response, or a stream of messages. */
   readonly call?: string | undefined
-  /** What an HTTP request asks for, such as a path. It is empty for a response. Like `content`, it must never leave the inference. */
+  /** What an HTTP request asks for, such as a path. It is empty for a response. It may hold secrets, as `content` may. */
   readonly method?: string | undefined
   /** Set if it is a response that reports an error, such as `HTTP 500`. */
   readonly status?: string | undefined

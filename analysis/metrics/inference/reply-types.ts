@@ -23,7 +23,7 @@ const ERROR_WORD = /(?:^| )(nack|nak|err|error|fail(ed|ure)?|busy|denied|refused
 const EMPTY_FIELD = /"(\w+)": ?(?:null|false|0\b|""|\[\]|\{\})/g
 const NOT_OK = /"(?:ok|success)": ?false/i
 const LABELLED_TYPE =
-  /(?:[Tt]ype|\b(?:kind|cmd|command|method|action|op|t))[^\w,]+([A-Za-z_][A-Za-z_./-]{0,31}|\d{1,3})(?![\w+=])/
+  /(?:[Tt]ype|\b(?:kind|cmd|command|method|action|(?:op|t)(?=["=])))[^\w,]+([A-Za-z_][A-Za-z_./-]{0,31}|\d{1,3})(?![\w+=])/
 
 export function isErrorName(name = ''): boolean {
   return ERROR_WORD.test(name)

@@ -18,7 +18,7 @@ export function doubtFinding(
   const { name = 'one kind of request', count = 1 } = kinds[0] ?? {}
   const confirm = `If these are the probes, add --probe '${name}'.`
   if (doubt === 'unnamed') {
-    const message = `swimbench took ${name} for the probe; --probe NAME times another exchange`
+    const message = `the probe is taken to be ${name}; --probe NAME times another exchange`
     return kinds.length > 1 ? { code: 'timed-request', message, advice: null } : undefined
   }
   if (doubt !== 'few')

@@ -73,8 +73,10 @@ export class ExchangeTable {
         return { ...kind, transport, timed }
       })
     })
-    // An analysis that finds no cycles must not undo those of the last one.
-    if (this.#open.kinds[0]?.timed && !kinds[0]?.timed) this.#settle(this.#open.span.toNs)
+    // Cycles that last for most of the run stand, even if a later analysis finds none. Others were a chance pattern.
+    const { toNs: timedUntilNs } = this.#open.span
+    const wereLasting = this.#open.kinds[0]?.timed && timedUntilNs > (this.#beganNs + now.toNs) / 2
+    if (wereLasting && !kinds[0]?.timed) this.#settle(timedUntilNs)
     this.#open = { kinds, span: { ...this.#open.span, ...now } }
     const lastOld = analyses.map(
       ({ transfers }) => transfers.at(-OVERLAP.messages)?.sentNs ?? -Infinity,

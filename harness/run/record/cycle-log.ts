@@ -34,9 +34,6 @@ const COUNTER_BY_OUTCOME = {
   'timed-out': 'timedOut',
 } as const
 
-/** Bounds memory if members make targets up. */
-const TARGETS_MAX = 200_000
-
 export class CycleLog {
   figures = new CycleFigures()
   /** Round trips in nanoseconds. */
@@ -48,8 +45,6 @@ export class CycleLog {
     this.figures.takeSplit(cycle, agent, durationsS),
   )
   readonly #outcomes = new Map<string, Outcomes>()
-  /** The number of cycles by target. */
-  readonly targets = new Map<string, number>()
   /** Undefined until there is a cycle. */
   source: RttSource | undefined
   /** The source does not show probes that got no answer. */
@@ -61,7 +56,6 @@ export class CycleLog {
     this.rtts = histogramOf([])
     this.#sample = new ProbeSample()
     this.#outcomes.clear()
-    this.targets.clear()
     this.source = undefined
     this.isAnsweredOnly = false
   }
@@ -114,7 +108,6 @@ export class CycleLog {
         answerS: ackNs === null ? Number.NaN : (ackNs - sentNs) / 1e9,
         outcome,
       }
-      this.#countTarget(cycle)
       const number = this.figures.take(cycle)
       this.#sample.append(cycle)
       this.watcher?.(cycle)
@@ -133,11 +126,6 @@ export class CycleLog {
         arrival,
       })
     }
-  }
-
-  #countTarget({ target }: ProbeCycle): void {
-    const count = this.targets.get(target) ?? 0
-    if (count > 0 || this.targets.size < TARGETS_MAX) this.targets.set(target, count + 1)
   }
 
   /** The sampled probes that were answered directly, with their times on the clock of `beganAtNs`. */

@@ -105,13 +105,9 @@ function notProbing(record: RunRecord, measurement: Measurement, isOwnSeed: bool
 }
 
 /** Without a probe timer, inferred requests need not be probes, and may well avoid a member such as a leader. */
-export function notProbed(
-  record: RunRecord,
-  { cycles }: Measurement,
-  members: readonly string[],
-): Finding[] {
+export function notProbed(record: RunRecord, { cycles }: Measurement): Finding[] {
   if (record.rtt === null || (cycles.source === 'inferred' && cycles.isAnsweredOnly)) return []
-  const unprobed = unprobedMembers(record, cycles.targets, members)
+  const unprobed = unprobedMembers(record, cycles.figures.count)
   const expected = plural(unprobed[0]?.expected ?? 0, timedNouns(record).countedProbe)
   return when(
     unprobed.length > 0,

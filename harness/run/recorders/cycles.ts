@@ -40,7 +40,7 @@ export function cyclesRecorder(run: Run, roundTrips?: RoundTripLog): Recorder {
       return { ...record, slowest }
     },
     findings: (record) => [
-      ...notProbed(record, measurement, run.addresses),
+      ...notProbed(record, measurement),
       ...leftOut(measurement, run.captures?.budget.leftOutShare ?? 0),
     ],
   }

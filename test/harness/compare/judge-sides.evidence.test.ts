@@ -86,8 +86,8 @@ for (const [name, sides, untimed, ...expected] of [
   [
     'a flaw in the runs of both sides',
     {
-      base: sideOf('base', flawed('not-probing')),
-      candidate: sideOf('candidate', flawed('not-probing')),
+      base: sideOf('base', flawed('strangers')),
+      candidate: sideOf('candidate', flawed('strangers')),
     },
     undefined,
     'attention',

@@ -146,8 +146,8 @@ const COMPARISONS = [
   ['a lost echo', table({ isEchoed: false }), table(), 'not-measured', /echo/],
   ['a tenth of the probes', table({ count: 12, perSecond: 6 }), table(), 'not-measured', /6.00 probes a second/],
   ['a fifth fewer probes', table({ count: 96, perSecond: 48 }), table(), 'no-regression', /RTT/],
-  ['members that nobody probes', table({ links: linksOf('ab', 'ba', 'ca', 'cb', 'da', 'db') }), table(), 'not-measured', /50.0 % .* are probed/],
-  ['a member that has fallen quiet', table({ links: linksOf('ab', 'ba', 'bc', 'cd', 'ca') }), table(), 'not-measured', /75.0 % .* send probes/],
+  ['members that nobody probes', table({ links: linksOf('ab', 'ba', 'ca', 'cb', 'da', 'db') }), table(), 'not-measured', /no longer probed/],
+  ['a member that has fallen quiet', table({ links: linksOf('ab', 'ba', 'bc', 'cd', 'ca') }), table(), 'not-measured', /no longer probe$|no longer probe\b/],
   ['a new star', table(STAR, STAR), table(), 'not-measured', /star/],
   ['heartbeats', {}, HEARTBEATS, 'inconclusive', /in place of the RTT/],
   ['a faster transport', { time: 0.5 }, QUIC, 'inconclusive', /in place of the RTT/],
@@ -172,13 +172,16 @@ const NOTES = [
   ['a kind that is too rare to pair', table({}, { ...ONE_WAY, count: 2, perSecond: 1 }), table(), /1.00 times a second instead of 12.0/],
   ['errors on both sides', {}, table({}, { replies: [{ ...HTTP_500, count: 24 }] }), /both sides, UDP 0x03 gets errors .HTTP 500/],
   ['a star on both sides', {}, table(STAR, STAR), /both sides, 3 of 4 members talk only to/],
+  ['a probe of our choice', {}, { warnings: [{ code: 'timed-request', message: 'xChoice', advice: null }] }, /xChoice/],
   ['a quiet member on both sides', {}, QUIET, /a never probed/],
 ]
 
 for (const [name, candidate, base, says] of NOTES)
   test(`${name} passes, with at most a note`, async () => {
     const { decision, warnings } = await comparisonOf(candidate, base)
-    const notes = warnings.filter(({ code }) => /habit|exchanges/.test(code))
+    const notes = warnings.filter(({ code }) =>
+      ['shared-habit', 'exchanges-changed', 'probe-chosen'].includes(code),
+    )
     assert.equal(decision.answer, 'no-regression', decision.sentence)
     assert.match(notes.map(({ message }) => message).join(), says)
   })

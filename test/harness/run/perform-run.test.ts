@@ -40,6 +40,7 @@ describe('the flags of run', () => {
       isSingleRun: true,
       warmupMs: 2000,
       preset: 'default',
+      probe: undefined,
       protocol: PRESETS.default,
       scenarioOptions: {},
       network: undefined,

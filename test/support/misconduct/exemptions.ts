@@ -26,7 +26,7 @@ export const SETTINGS: Readonly<Record<string, string>> = {
     'build start hosts launcher network forwarding base-port transport realtime key-file',
   'They choose among stored results.': 'since like',
   'They choose instruments.':
-    'spans bare-rtt packets tool backend filter frequency off-cpu memory control',
+    'spans bare-rtt packets probe tool backend filter frequency off-cpu memory control',
   'They are settings of the protocol.':
     'preset set probe-interval probe-timeout relays suspicion suspicion-grows suspicion-stretch confirmations local-health-max buddy nack retransmit-factor gossip-interval gossip-fanout anti-entropy reap datagram-bytes-max join-backoff join-timeout leave context-on-wire tcp-ping trust-closed-port pause-grace witnesses isolation-timeout no-lifeguard',
 }

@@ -34,7 +34,7 @@ for (const [kind, counts, answer] of [
   ['no-packets', [10, 10], 'attention 1'],
   ['not-probing', [0, 1], 'attention 1'],
   ['not-probing', [0, 10], 'bad 99'],
-  ['not-probing', [10, 10], 'attention 1'],
+  ['not-probing', [10, 10], 'good 0'],
   ['not-probing', [10, 0], 'good 0'],
 ]) {
   test(`${kind} in ${counts.join(' and ')} of ten runs gives ${answer}`, () => {

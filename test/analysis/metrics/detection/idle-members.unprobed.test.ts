@@ -21,8 +21,8 @@ function unprobed(size, rounds, targetOf, some = {}) {
       received.set(target, (received.get(target) ?? 0) + 1)
     }
   }
-  const perAgent = members.map((agent) => ({ agent }))
-  return unprobedMembers({ ...HEALTHY, perAgent, ...some }, received, members).map(
+  const perAgent = members.map((agent) => ({ agent, probed: received.get(agent) }))
+  return unprobedMembers({ ...HEALTHY, perAgent, ...some }, size * rounds).map(
     ({ member }) => member,
   )
 }

@@ -106,7 +106,7 @@ test('the summary names the remedy only for an RTT that is withheld', () => {
   )
 })
 
-test('each kind of request has a row, and one line says what the RTT omits', () => {
+test('without a table of exchanges, each kind of request has a row, and one line says what the RTT omits', () => {
   const kind = {
     transport: 'udp',
     requestBytes: 32,
@@ -116,16 +116,16 @@ test('each kind of request has a row, and one line says what the RTT omits', () 
   }
   const record = shownRun({
     requestKinds: [kind, { ...kind, requestBytes: 90 }],
-    unpairedShare: 0.04,
+    otherRequests: [{ ...kind, requestBytes: 90 }],
     measuredUnder: { ...shownRun().measuredUnder, rttSource: 'inferred' },
   })
   const numbers = rttNumbers({ ...record, implementation: { name: 'mine', settings: {} } })
   assert.deepEqual(
     numbers
-      .filter(({ note }) => note.includes('UDP'))
+      .filter(({ note }) => /\d B/.test(note))
       .map(({ value, note }) => `${value} ${note}`.match(/(?<!\w)[\d.]+/g).map(Number)),
     [
-      [record.rtt.count, 32, 4],
+      [record.rtt.count, 32],
       [290, 82, 90, 400],
     ],
   )
