@@ -10,23 +10,30 @@ type Encoding = (
   id: number,
   member: number,
   noise: (bytes: number) => string,
+  /** The id as a varint, if the cluster's counters gain a byte. */
+  packed?: string,
 ) => string
 
 const NAMES = ['ping', 'ack', 'done', 'news']
 const bytesOf = (...values: number[]): string => Buffer.from(values).toString('latin1')
+const varintOf = (value: number): string =>
+  value < 128 ? bytesOf(value) : bytesOf(128 | value) + varintOf(value >> 7)
 const ECHOING: Readonly<Record<string, Encoding>> = {
   text: (type, id) => `${NAMES[type]} ${id}`,
   letters: (type, id) => `${'QRSG'[type]}${id}`,
   json: (type, id, from) => JSON.stringify({ type: NAMES[type], seq: id, from: `node${from}` }),
   numeric: (type, id, from) => JSON.stringify({ id, from: 9000 + from, t: type }),
-  little: (type, id) => bytesOf(1 + type, 0, 0, 0, id, id >> 8, id >> 16, 0),
-  big: (type, id, from, noise) => noise(2) + bytesOf(id >> 16, id >> 8, id, from, 0, 1 + type),
+  little: (type, id, _from, _noise, packed = bytesOf(id, id >> 8, id >> 16)) =>
+    bytesOf(1 + type, 0, 0, 0) + packed + bytesOf(0),
+  big: (type, id, from, noise, packed = bytesOf(id >> 16, id >> 8, id)) =>
+    noise(2) + packed + bytesOf(from, 0, 1 + type),
 }
 const SILENT: Readonly<Record<string, Encoding>> = {
   bare: (type) => NAMES[type] as string,
-  encrypted: (type, _id, _from, noise) => noise(30 + 12 * type),
+  encrypted: (type, _id, _from, noise, packed = '') => noise(30 + 12 * type + packed.length),
 }
 const ENCODINGS = { ...ECHOING, ...SILENT }
+const BINARY = ['little', 'big', 'encrypted']
 const [PERIOD_NS, WARM_UP_PERIODS] = [100e6, 3]
 const PUSH = 24
 
@@ -52,6 +59,8 @@ export function randomCluster(seed: number) {
     extra: anyOf('none', 'none', 'gossip', hasEcho ? 'third step' : 'none'),
     /** Requests in one TCP write. With one, members use UDP. */
     atOnce: hasEcho ? anyOf(1, 1, 1, 1, 1, 3) : 1,
+    /** If set, it overrides `counters`: each member's counter reaches this value, and so gains a byte, at a time of its own. */
+    growsAt: seed % 4 === 0 ? (BINARY.includes(encoding) ? 128 : anyOf(10, 100, 1000)) : undefined,
   }
 }
 
@@ -62,12 +71,15 @@ type Sent = { sentNs: number; from: string; to: string; content: string }
 type TrueRequest = { sentNs: number; delayNs: number | undefined }
 
 function trafficOf(cluster: Cluster): { sent: Sent[]; requests: TrueRequest[] } {
-  const { members, counters, extra } = cluster
+  const { members, growsAt, extra } = cluster
+  const counters = growsAt ? 'growing' : cluster.counters
   const random = seededRandom(cluster.seed, 1)
   const below = (limit: number): number => Math.floor(limit * random())
   const noise = (bytes: number): string =>
     bytesOf(...Array.from({ length: bytes }, () => below(256)))
-  const encode = ENCODINGS[cluster.encoding] as Encoding
+  const encoding = ENCODINGS[cluster.encoding] as Encoding
+  const encode = (type: number, id: number, from: number): string =>
+    encoding(type, id, from, noise, growsAt ? varintOf(id) : undefined)
   const [sent, requests]: [Sent[], TrueRequest[]] = [[], []]
   const send = (atNs: number, member: number, peer: number, content: string, isBack = false) => {
     const [own, other] = [`10.0.0.${member + 1}:40000`, `10.0.0.${peer + 1}:9000`]
@@ -75,21 +87,21 @@ function trafficOf(cluster: Cluster): { sent: Sent[]; requests: TrueRequest[] } 
     sent.push({ sentNs: Math.round(atNs), from, to, content })
   }
   const ask = (sentNs: number, member: number, peer: number, ids: number[]): void => {
-    send(sentNs, member, peer, ids.map((id) => encode(0, id, member, noise)).join(''))
+    send(sentNs, member, peer, ids.map((id) => encode(0, id, member)).join(''))
     for (const id of ids) {
       const delayNs = Math.round(PERIOD_NS * cluster.delay * (1 - cluster.spread * random()))
       const isLost = random() < cluster.loss
       requests.push({ sentNs, delayNs: isLost ? undefined : delayNs })
       if (isLost) continue
-      send(sentNs + delayNs, member, peer, encode(1, id, peer, noise), true)
-      if (extra === 'third step')
-        send(sentNs + delayNs + 1e5, member, peer, encode(2, id, member, noise))
+      send(sentNs + delayNs, member, peer, encode(1, id, peer), true)
+      if (extra === 'third step') send(sentNs + delayNs + 1e5, member, peer, encode(2, id, member))
     }
   }
   for (let member = 0; member < members; member++) {
     const peers = Array.from({ length: members - 1 }, (_, at) => (member + 1 + at) % members)
     const [phase, gossipPhase] = [random(), random()]
     let counter = counters === 'apart' ? 100_000 + below(800_000) : 0
+    if (growsAt) counter = growsAt - 1 - below(Math.min(growsAt, cluster.periods * cluster.atOnce))
     const nextId = (): number => (counters === 'random' ? 1e6 + below(9e6) : ++counter)
     for (let tick = 0; tick < cluster.periods + 3; tick++) {
       const inTurn = [peers[tick % peers.length]]
@@ -107,7 +119,7 @@ function trafficOf(cluster: Cluster): { sent: Sent[]; requests: TrueRequest[] } 
       }
       if (extra !== 'gossip') continue
       const peer = peers[below(peers.length)] as number
-      send(PERIOD_NS * (tick + gossipPhase), member, peer, encode(3, tick, member, noise))
+      send(PERIOD_NS * (tick + gossipPhase), member, peer, encode(3, tick, member))
     }
   }
   return { sent, requests }
