@@ -14,9 +14,9 @@ import { type Packet, TCP_FLAGS } from '../../../analysis/readers/packets/packet
 import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'
 import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
-import { Connection, type Exchange, setUpExchanges } from './connection-set-up.ts'
+import { Connection, type Exchange, withoutOtherSteps } from './connection-set-up.ts'
 import { withoutControlFrames } from './control-frames.ts'
-import { BURST_GAP_NS, joined, messagesOf } from './split-messages.ts'
+import { BURST_GAP_NS, joined } from './split-messages.ts'
 import { TcpFlow } from './tcp-flow.ts'
 import { type LoggedTransfer, portsNamedIn } from './unknown-senders.ts'
 
@@ -57,7 +57,9 @@ export class TransferLog {
   readonly #encrypted = new RecentMap<string, EncryptedHttp2>(FLOWS_MAX)
   readonly #quicConnections = new RecentMap<string, true>(FLOWS_MAX)
   /** The connections whose opening was seen, under the key of each direction. */
-  readonly #connections = new RecentMap<string, Connection>(FLOWS_MAX)
+  readonly #openings = new RecentMap<string, { connection: Connection; isServer: boolean }>(
+    FLOWS_MAX,
+  )
   readonly #exchanges = new WeakMap<Transfer, Exchange>()
   #transfers: Record<Packet['protocol'], MutableTransfer[]> = { udp: [], tcp: [] }
 
@@ -74,15 +76,9 @@ export class TransferLog {
     return this.#transfers.udp
   }
 
-  /** Without those that set up a connection. */
+  /** Without handshakes, and without the receipts on short connections. */
   get writes(): readonly LoggedTransfer[] {
-    const messages = messagesOf(withoutControlFrames(this.#transfers.tcp))
-    const exchanges = [...messages.keys()].map((first) => this.#exchanges.get(first))
-    const setUps = setUpExchanges(
-      new Set(exchanges.filter((one) => one !== undefined)),
-      (first) => (messages.get(first) ?? first).bytes,
-    )
-    return [...messages.values()].filter((_, at) => !exchanges[at] || !setUps.has(exchanges[at]))
+    return withoutOtherSteps(withoutControlFrames(this.#transfers.tcp), this.#exchanges)
   }
 
   /** `decoded` takes the place of the payload. */
@@ -97,7 +93,7 @@ export class TransferLog {
     if (packet.protocol === 'udp') this.#addDatagram(packet, transfer)
     else if (packet.length > 0) this.#addSegment(packet, transfer)
     else if ((packet.flags & (TCP_FLAGS.syn | TCP_FLAGS.ack)) === TCP_FLAGS.syn) this.#open(packet)
-    else if (packet.flags & TCP_FLAGS.fin) this.#close(packet, transfer)
+    else if (packet.flags & (TCP_FLAGS.fin | TCP_FLAGS.rst)) this.#close(packet, transfer)
     else this.#directions.get(`${packet.to} ${packet.from}`)?.flow.acknowledge(packet, transfer)
   }
 
@@ -126,11 +122,11 @@ export class TransferLog {
 
   #open(packet: Packet): void {
     const { from, to } = packet
-    const connection = new Connection(from)
+    const connection = new Connection()
     this.#framings.delete(connectionOf(packet))
     this.#encrypted.delete(connectionOf(packet))
     for (const key of [`${from} ${to}`, `${to} ${from}`]) {
-      this.#connections.set(key, connection)
+      this.#openings.set(key, { connection, isServer: key !== `${from} ${to}` })
       this.#directions.delete(key)
     }
   }
@@ -140,6 +136,7 @@ export class TransferLog {
    * Its writes and its close count as one send, unless they are far apart.
    */
   #close({ from, to }: Packet, { sentNs, arrivesNs }: Transfer): void {
+    this.#openings.get(`${from} ${to}`)?.connection.close()
     const direction = this.#directions.get(`${from} ${to}`)
     const write = direction?.unfinished
     if (direction?.messageCount !== 1 || !write || this.#directions.get(`${to} ${from}`)) return
@@ -175,7 +172,7 @@ export class TransferLog {
     const hold = direction.flow.advance(packet, { sentNs, arrivesNs })
     if (hold) Object.assign(segment, { beganNs: hold.sinceNs, delayedAckNs: hold.delayedAckNs })
     segment.connection = connectionOf(packet)
-    segment.isFromServer = this.#connections.get(key)?.isServer(packet.from)
+    segment.isFromServer = this.#openings.get(key)?.isServer
     if (EncryptedHttp2.isOfferedIn(packet))
       this.#encrypted.set(segment.connection, new EncryptedHttp2())
     segment.frames = this.#encrypted.get(segment.connection)?.guess(packet)
@@ -213,7 +210,7 @@ export class TransferLog {
 
   #addWrite(packet: Packet, segment: MutableTransfer, direction: Direction): void {
     const { from, to, flags } = packet
-    const connection = this.#connections.get(`${from} ${to}`)
+    const connection = this.#openings.get(`${from} ${to}`)?.connection
     const reverse = this.#directions.get(`${to} ${from}`)
     if (reverse !== undefined) reverse.unfinished = undefined
     const { open, unfinished } = direction
@@ -223,8 +220,7 @@ export class TransferLog {
     if (write === segment) {
       direction.messageCount += 1
       this.#transfers.tcp.push(write)
-      const exchange = connection?.add(from, write)
-      if (exchange !== undefined) this.#exchanges.set(write, exchange)
+      if (connection) this.#exchanges.set(write, connection.add(write))
     } else extend(write, open ? { ...segment, sentNs: write.sentNs } : segment)
     const isOpening = direction.messageCount === 1 && connection !== undefined
     direction.unfinished = isOpening || write.bytes <= LENGTH_PREFIX_BYTES ? write : undefined
