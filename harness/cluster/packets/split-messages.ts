@@ -52,10 +52,13 @@ export function messagesOf<Write extends LoggedTransfer>(
   const followed = new Set(previousOf.values())
   const canBegin = isUsualFor(unread, (one) => !previousOf.has(one))
   const canEnd = isUsualFor(unread, (one) => !followed.has(one))
+  // A counter also has the size of the next write now and then.
+  const headers = new Set([...previousOf].map(([next, one]) => announces(one, next) && one))
+  const canAnnounce = isUsualFor(unread, (one) => headers.has(one))
   const isContinuation = (previous: Write, write: Write): boolean =>
     // HTTP/2 writes the headers, the body and the trailers of a message at will.
     write.frames !== undefined ||
-    announces(previous, write) ||
+    (headers.has(previous) && canAnnounce(previous)) ||
     (isFragment(previous) && !canEnd(previous)) ||
     (isFragment(write) && !canBegin(write)) ||
     !(canEnd(previous) || canBegin(write) || beginAlike(previous, write))

@@ -37,11 +37,6 @@ type Direction = {
 const FLOWS_MAX = 65_536
 const CALLS_MAX = 32
 const PUSH = 8
-/**
- * Programs often write a message's header and body separately. The writes of a burst are one message if they are the first on
- * their connection, or begin with what may be a length. `split-messages.ts` decides about the others, from all of the traffic.
- */
-const LENGTH_PREFIX_BYTES = 4
 /** A later close may follow other work. If the recipient does not wait for it, that time would be missing from the RTT. */
 const CLOSE_NS = 120_000
 /** Three writes and a close, with no work between them, take less than this. */
@@ -222,8 +217,8 @@ export class TransferLog {
       this.#transfers.tcp.push(write)
       if (connection) this.#exchanges.set(write, connection.add(write))
     } else extend(write, open ? { ...segment, sentNs: write.sentNs } : segment)
-    const isOpening = direction.messageCount === 1 && connection !== undefined
-    direction.unfinished = isOpening || write.bytes <= LENGTH_PREFIX_BYTES ? write : undefined
+    // The first burst of writes on a connection is one message. `split-messages.ts` decides about the others, from all of the traffic.
+    direction.unfinished = direction.messageCount === 1 && connection ? write : undefined
     direction.flow.deliver(write, packet, segment.arrivesNs)
     direction.open = flags & PUSH ? undefined : write
   }
