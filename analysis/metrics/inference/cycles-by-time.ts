@@ -13,6 +13,7 @@ import { backgroundRequests } from './background-requests.ts'
 import { findRelays } from './find-relays.ts'
 import { areRepliesEarly, areTimersInPhase } from './in-phase.ts'
 import {
+  answeredOnly,
   cycleOf,
   type Inference,
   PAIRS_MIN,
@@ -86,7 +87,8 @@ export function cyclesByTime(transfers: readonly Transfer[], vantage: Vantage = 
   if (answered.length < PAIRS_MIN) {
     return { withheld: transfers.length < 6 * PAIRS_MIN ? TOO_FEW_MESSAGES : NO_REPLIES }
   }
-  const timer = probeTimer(sendTimes(answered, windowNs, observer))
+  const timesNs = sendTimes(answered, windowNs, observer)
+  const timer = probeTimer(timesNs)
   if (timer === undefined) return { withheld: TOO_FEW_MESSAGES }
 
   const ticks = probesOf(traffic, timer, (one) => {
@@ -128,6 +130,9 @@ export function cyclesByTime(transfers: readonly Transfer[], vantage: Vantage = 
   const replyScoreMin = median(promptlyAnswered.flatMap(({ reply }) => reply?.replyScore ?? [])) / 3
   pairLateReplies(traffic, requests, timer.periodNs * (isOnTimer ? 0.9 : 0.5), replyScoreMin)
   if (contradictsNames(traffic.messages, requests)) return { withheld: AMBIGUOUS }
+  // Of several requests at one tick, an answered one passes for the probe, which hides the loss of the others.
+  if (isOnTimer && !observer && timesNs.flat().length < 0.9 * answered.length)
+    return answeredOnly([roundTripsOf([...new Set([...requests, ...answered])])])
   const unanswered = requests.filter((one) => one.reply === undefined && !relays.has(one))
   // Two requests that cross, and are both lost, look like a pair. Only the size of its reply is unusual.
   const crossed = requests.flatMap((one) =>
