@@ -2,7 +2,7 @@
  * Finds the kinds of request and reply in traffic of an unknown format. Each field that may hold a message's type is
  * tried, and the one under which the most messages pair up is taken.
  */
-import { sum } from 'simple-statistics'
+import { mean, sum } from 'simple-statistics'
 import { timerTicks } from './background-requests.ts'
 import { PAIRS_MIN } from './inferred-cycle.ts'
 import {
@@ -42,8 +42,10 @@ const STRENGTH: Readonly<Record<Exchange['evidence'], number>> = {
 
 /** What makes one field a better type than another. Each criterion breaks the ties of those before it. */
 const CRITERIA: readonly Criterion[] = [
-  (all) => sum(all.map((one) => (namedSides(one.pairs) === 2 ? one.pairs.length : 0))),
+  (all) => sum(all.map(namedCount)),
   (all) => sum(all.map((one) => weightOf(one, all))),
+  // Requests get lost, but no reply is sent unasked.
+  (all) => mean(all.map(({ pairs, replies }) => pairs.length / replies.length)),
   // A field that joins gossip to the requests makes them seem lost.
   (all) =>
     sum(all.map(({ pairs }) => pairs.length)) / sum(requestKinds(all).map(({ length }) => length)),
@@ -104,6 +106,10 @@ function weightOf(exchange: Exchange, all: readonly Exchange[]): number {
   const askedCount = sum(all.map((one) => (one.replies === replies ? one.pairs.length : 0)))
   const askedShare = askedCount / replies.length
   return (pairs.length + clearCount(pairs)) * (1 + proofOf(exchange)) * askedShare
+}
+
+function namedCount({ pairs }: Exchange): number {
+  return namedSides(pairs) === 2 ? pairs.filter((one) => namedSides([one]) === 2).length : 0
 }
 
 /** An echo that may be a clock proves no more than a prompt reply. */
@@ -201,7 +207,8 @@ function haveEqualCounts(a: Exchange, b: Exchange): boolean {
 
 /** The exchange with more clear pairs comes first, or else the smaller, because pings and acks are smaller than gossip. */
 function compareFit(a: Exchange, b: Exchange): number {
-  return haveEqualCounts(a, b) ? bytesOf(a) - bytesOf(b) : clearCount(b.pairs) - clearCount(a.pairs)
+  if (!haveEqualCounts(a, b)) return clearCount(b.pairs) - clearCount(a.pairs)
+  return bytesOf(a) - bytesOf(b) || a.replies.length - b.replies.length
 }
 
 function contests(loser: Exchange, winner: Exchange): boolean {

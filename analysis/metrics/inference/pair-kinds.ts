@@ -99,8 +99,10 @@ export class Kind {
     const all = traffic.messages
     const wholeNs = (all.at(-1)?.sentNs ?? 0) - (all[0]?.sentNs ?? 0)
     this.anyGapNs = (wholeNs * this.asReplies.size) / all.length
+    // Requests that share a write get their replies together, with a longer silence between.
+    const silenceNs = (2 * this.gapNs * arrived.length) / new Set(arrived.map(arrivalOf)).size
     this.answerable = arrived.filter(
-      (one) => routing !== BY_LINK || !traffic.isSilent(one.to, arrivalOf(one), 2 * this.gapNs),
+      (one) => routing !== BY_LINK || !traffic.isSilent(one.to, arrivalOf(one), silenceNs),
     )
     this.changingFields = changingFields(messages, [connectionOf, ...fields])
   }
@@ -172,12 +174,9 @@ function findEcho(requests: Kind, replies: Kind): Echo | undefined {
     const onRoute = replies.asReplies.get(ofRequest(request)) ?? []
     return sentBetween(onRoute, arrivalOf(request), Number.POSITIVE_INFINITY, CANDIDATES_MAX)
   }
-  // The first replies and the last requests may have their partners outside the capture.
-  const count = Math.ceil(0.75 * Math.min(replies.messages.length, requests.answerable.length))
-  const inner = areRepliesRarer
-    ? replies.messages.slice(-count)
-    : requests.answerable.slice(0, count)
-  const sample = spreadSample(inner, SAMPLE_SIZE)
+  // A counter that gains a byte moves the fields after it, so the sample covers all of the time.
+  const outerFirst = areRepliesRarer ? replies.messages : requests.answerable.toReversed()
+  const sample = spreadSample(outerFirst, SAMPLE_SIZE)
   const neighbours = sample
     .map(areRepliesRarer ? requestsBefore : repliesAfter)
     .map((near) => near.map((one) => other.valuesOf(one)))
@@ -189,12 +188,13 @@ function findEcho(requests: Kind, replies: Kind): Echo | undefined {
   let missesToBeat = (1 - ANSWERED_SHARE_MIN) * sample.length
   for (const [at, own] of rarer.changingFields.entries()) {
     const wanted = sample.map((one) => rarer.valuesOf(one)[at])
+    // Few values also agree by chance, so such a field must be clearly better than an earlier one.
+    const handicap = best && new Set(wanted).size <= sample.length / 2 ? sample.length / 8 : 0
     for (const { field, values } of columns) {
-      const misses = countMisses(wanted, values, missesToBeat)
+      const misses = handicap + countMisses(wanted, values, missesToBeat)
       if (misses >= missesToBeat) continue
       best = areRepliesRarer ? [field, own] : [own, field]
-      // Later fields have fewer values, which also agree by chance, so they must be clearly better.
-      missesToBeat = misses - sample.length / 8
+      missesToBeat = misses
     }
   }
   return best && { inRequest: best[0], inReply: best[1] }
@@ -209,8 +209,10 @@ function countMisses(
   let misses = 0
   for (let at = 0; at < sent.length && misses < missesMax; at++) {
     const order = sent[at] === undefined ? -1 : (returned[at]?.indexOf(sent[at]) ?? -1)
+    // The first replies and the last requests may have their partners outside the capture.
+    if (order < 0) misses += at < sent.length / 4 ? 1 / 4 : 1
     // A single digit soon recurs by chance, so a match with a later reply is worth a little less.
-    misses += order < 0 ? 1 : order / (4 * CANDIDATES_MAX)
+    else misses += order / (4 * CANDIDATES_MAX)
   }
   return misses
 }
