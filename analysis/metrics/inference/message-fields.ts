@@ -107,6 +107,7 @@ export function similarSize(messages: readonly Sized[]): (message: Sized) => Fie
  */
 export function typeFields(messages: readonly Message[], fields: readonly Field[]): Field[] {
   const sample = spreadSample(messages, SAMPLE_SIZE)
+  const bySender = [...Map.groupBy(sample, ({ from }) => from).values()]
   const byDivision = new Map<string, Field>()
   const hasManyValues = (field: Field): boolean => {
     const seen = new Set<FieldValue>()
@@ -119,9 +120,11 @@ export function typeFields(messages: readonly Message[], fields: readonly Field[
     const values = sample.map(field)
     const kinds = withoutAddresses(largestGroups(sample, field, KINDS_MAX))
     if (kinds.length < 2 || kinds.flat().length < TYPED_SHARE_MIN * sample.length) return
-    // The high digits of a clock or counter have few values too, but those follow each other and do not alternate.
+    // Types alternate, unlike a counter's high digits. They also recur, unlike two members' addresses that a growing counter moves.
     const changes = values.filter((value, at) => value !== values[at - 1]).length
-    if (changes < 2 * kinds.length) return
+    const endsAnew = (own: FieldValue[], count = own.length / 4): boolean =>
+      bySender.length === 2 && own.slice(-count).every((one) => own.indexOf(one) > count)
+    if (changes < 2 * kinds.length || bySender.some((sent) => endsAnew(sent.map(field)))) return
     const division = values.map((value) => values.indexOf(value)).join()
     if (!byDivision.has(division)) byDivision.set(division, field)
   }

@@ -52,9 +52,7 @@ export class TransferLog {
   readonly #encrypted = new RecentMap<string, EncryptedHttp2>(FLOWS_MAX)
   readonly #quicConnections = new RecentMap<string, true>(FLOWS_MAX)
   /** The connections whose opening was seen, under the key of each direction. */
-  readonly #openings = new RecentMap<string, { connection: Connection; isServer: boolean }>(
-    FLOWS_MAX,
-  )
+  readonly #ends = new RecentMap<string, { connection: Connection; isServer: boolean }>(FLOWS_MAX)
   readonly #exchanges = new WeakMap<Transfer, Exchange>()
   #transfers: Record<Packet['protocol'], MutableTransfer[]> = { udp: [], tcp: [] }
 
@@ -121,7 +119,7 @@ export class TransferLog {
     this.#framings.delete(connectionOf(packet))
     this.#encrypted.delete(connectionOf(packet))
     for (const key of [`${from} ${to}`, `${to} ${from}`]) {
-      this.#openings.set(key, { connection, isServer: key !== `${from} ${to}` })
+      this.#ends.set(key, { connection, isServer: key !== `${from} ${to}` })
       this.#directions.delete(key)
     }
   }
@@ -131,7 +129,7 @@ export class TransferLog {
    * Its writes and its close count as one send, unless they are far apart.
    */
   #close({ from, to }: Packet, { sentNs, arrivesNs }: Transfer): void {
-    this.#openings.get(`${from} ${to}`)?.connection.close()
+    this.#ends.get(`${from} ${to}`)?.connection.close()
     const direction = this.#directions.get(`${from} ${to}`)
     const write = direction?.unfinished
     if (direction?.messageCount !== 1 || !write || this.#directions.get(`${to} ${from}`)) return
@@ -167,7 +165,7 @@ export class TransferLog {
     const hold = direction.flow.advance(packet, { sentNs, arrivesNs })
     if (hold) Object.assign(segment, { beganNs: hold.sinceNs, delayedAckNs: hold.delayedAckNs })
     segment.connection = connectionOf(packet)
-    segment.isFromServer = this.#openings.get(key)?.isServer
+    segment.isFromServer = this.#ends.get(key)?.isServer
     if (EncryptedHttp2.isOfferedIn(packet))
       this.#encrypted.set(segment.connection, new EncryptedHttp2())
     segment.frames = this.#encrypted.get(segment.connection)?.guess(packet)
@@ -205,7 +203,7 @@ export class TransferLog {
 
   #addWrite(packet: Packet, segment: MutableTransfer, direction: Direction): void {
     const { from, to, flags } = packet
-    const connection = this.#openings.get(`${from} ${to}`)?.connection
+    const connection = this.#ends.get(`${from} ${to}`)?.connection
     const reverse = this.#directions.get(`${to} ${from}`)
     if (reverse !== undefined) reverse.unfinished = undefined
     const { open, unfinished } = direction
