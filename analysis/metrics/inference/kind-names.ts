@@ -4,8 +4,8 @@
  */
 import type { RoundTrip } from './inferred-cycle.ts'
 import { KINDS_MAX, largestGroups, spreadSample, withoutAddresses } from './message-fields.ts'
-import type { Transfer } from './pair-messages.ts'
 import { bodyOf, labelledType, nameAt, PLACES_MAX, typePlace } from './message-types.ts'
+import type { Transfer } from './pair-messages.ts'
 
 /** Undefined for a message that shows no type, such as an encrypted one. */
 export type NameOf = (message: Transfer) => string | undefined
@@ -27,13 +27,24 @@ export function namerFor(
   const [usual = spreadSample(messages, SAMPLE_SIZE)] = requests
   const [pairs] = samples
   // Without a reply, only a label or the start of a message can show its type.
-  const place = pairs ? typePlace(pairs) : { at: 0, inWords: usual.every((one) => /^[ -~]{3}/.test(bodyOf(one))) }
+  const place = pairs
+    ? typePlace(pairs)
+    : { at: 0, inWords: usual.every((one) => /^[ -~]{3}/.test(bodyOf(one))) }
   const inWords = place?.inWords ?? false
-  const places = Array.from({ length: PLACES_MAX }, (_, at): NameOf => (one) => nameAt(one, { at, inWords }))
-  const isLabelled = (pairs ?? []).every(({ request, reply }) => labelledType(request) !== labelledType(reply))
-  const typeOf = [isLabelled ? labelledType : undefined, place && places[place.at], labelledType].find(
-    (read) => read && valuesIn(usual, read).length > 0,
+  const places = Array.from(
+    { length: PLACES_MAX },
+    (_, at): NameOf =>
+      (one) =>
+        nameAt(one, { at, inWords }),
   )
+  const isLabelled = (pairs ?? []).every(
+    ({ request, reply }) => labelledType(request) !== labelledType(reply),
+  )
+  const typeOf = [
+    isLabelled ? labelledType : undefined,
+    place && places[place.at],
+    labelledType,
+  ].find((read) => read && valuesIn(usual, read).length > 0)
   // Several kinds may share the mark that makes a message a request. A second place then tells them apart.
   const subtypes = new Map(
     [...Map.groupBy(requests, ([first]) => first && typeOf?.(first))].map(([type, alike]) => {

@@ -4,7 +4,7 @@
  * holds a message's type or its sequence number. The lowest byte stands for a binary number of any width and byte order.
  */
 import { UNKNOWN_MEMBER } from '../../records/traffic.ts'
-import type { Message } from './pair-messages.ts'
+import type { Message, Transfer } from './pair-messages.ts'
 
 /** Undefined if the message lacks the field. */
 export type FieldValue = string | number | undefined
@@ -147,7 +147,7 @@ export function typeFields(messages: readonly Message[], fields: readonly Field[
 }
 
 /** Values that each belong to another sender, or to another recipient, are names or addresses. Those of one hub are not. */
-function withoutAddresses(kinds: Message[][]): Message[][] {
+export function withoutAddresses<One extends Transfer>(kinds: One[][]): One[][] {
   const addresses = (['from', 'to'] as const).flatMap((end) => {
     const ofOneMember = kinds.filter((kind) =>
       kind.every((one) => one[end] !== UNKNOWN_MEMBER && one[end] === kind[0]?.[end]),
@@ -160,8 +160,8 @@ function withoutAddresses(kinds: Message[][]): Message[][] {
   return kinds.filter((kind) => !addresses.includes(kind))
 }
 
-function overlapInTime([a = [], b = []]: readonly Message[][]): boolean {
-  const beginsBeforeEnd = (one: Message[], other: Message[]): boolean =>
+function overlapInTime([a = [], b = []]: readonly Transfer[][]): boolean {
+  const beginsBeforeEnd = (one: Transfer[], other: Transfer[]): boolean =>
     (one[0]?.sentNs ?? 0) < (other.at(-1)?.sentNs ?? 0)
   return beginsBeforeEnd(a, b) && beginsBeforeEnd(b, a)
 }

@@ -48,14 +48,20 @@ export function nameAt(message: Transfer, place: Place): string | undefined {
 }
 
 /** Where a request differs from its reply. A control byte among text is a type too. */
-export function typePlace(pairs: readonly RoundTrip[]): (Place & { readonly value: string }) | undefined {
+export function typePlace(
+  pairs: readonly RoundTrip[],
+): (Place & { readonly value: string }) | undefined {
   const inBytes = firstDifference(pairs, false)
-  const isBinary = /[^\s -~]/.test(inBytes?.value ?? '') || !isText(pairs.map(({ request }) => bodyOf(request)))
+  const isBinary =
+    /[^\s -~]/.test(inBytes?.value ?? '') || !isText(pairs.map(({ request }) => bodyOf(request)))
   return isBinary ? inBytes : firstDifference(pairs, true)
 }
 
 /** The first place at which the requests have one value, and the replies a few others that are not their length. */
-function firstDifference(pairs: readonly RoundTrip[], inWords: boolean): ReturnType<typeof typePlace> {
+function firstDifference(
+  pairs: readonly RoundTrip[],
+  inWords: boolean,
+): ReturnType<typeof typePlace> {
   const numberOf = (token = ''): number => (token.length > 1 ? Number(token) : token.charCodeAt(0))
   const rows = pairs.map(({ request, reply }) => ({
     asked: tokensOf(request, inWords),
@@ -78,4 +84,3 @@ function firstDifference(pairs: readonly RoundTrip[], inWords: boolean): ReturnT
   }
   return undefined
 }
-

@@ -38,54 +38,66 @@ export function namedKinds(
   nameOf: NameOf,
 ): NamedKind[] {
   const [timed, ...others] = kindsOf(inference)
-  const usualName = (pairs: readonly RoundTrip[], side: keyof RoundTrip): string | undefined => {
-    const names = spreadSample(pairs, SAMPLE_SIZE).map((one) => nameOf(one[side]))
-    return largestGroups(names, String, 1)[0]?.[0]
-  }
-  const kindOf = (pairs: readonly RoundTrip[]): NamedKind => ({
-    name: usualName(pairs, 'request'),
-    pairs,
-    unanswered: [],
-    unread: [],
-  })
-  // HTTP says better than the inference which messages belong together, and of which kind they are.
+  // HTTP says better than the inference which messages belong together.
   const calls = [...Map.groupBy(transfers, ({ call }) => call).values()].flatMap(
     ([request, reply, more]) =>
       request?.method && reply?.method === '' && !more ? { request, reply } : [],
   )
   const inCalls = new Set(calls.map(({ request }) => request))
   const inTimed = new Set(timed?.map(({ request }) => request))
+  // A kind with many names has no type in that place.
+  const byName = (pairs: RoundTrip[]): RoundTrip[][] => {
+    const groups = [...Map.groupBy(pairs, ({ request }) => nameOf(request)).values()]
+    return groups.length <= KINDS_MAX || pairs[0]?.request.method ? groups : [pairs]
+  }
   const untimed = [
-    ...Map.groupBy(
-      calls.filter(({ request }) => !inTimed.has(request)),
-      ({ request }) => nameOf(request),
-    ).values(),
+    calls.filter(({ request }) => !inTimed.has(request)),
     ...others.map((pairs) => pairs.filter(({ request }) => !inCalls.has(request))),
-  ].filter((pairs) => pairs.length > 0 && !isLongPollBackwards(pairs))
-  const kinds = (timed ? [timed, ...untimed] : untimed).map(kindOf)
-  const replyNames = new Set(kinds.map(({ pairs }) => usualName(pairs, 'reply')))
-  const sizes = kinds.map(({ pairs }) => new Set(pairs.map(({ request }) => request.bytes)))
-  const rest = unpairedIn(transfers, inference).filter((message) => {
-    if (inCalls.has(message) || message.method === '') return false
+  ]
+    .flatMap(byName)
+    .filter((pairs) => !isLongPollBackwards(pairs))
+  const left = unpairedIn(transfers, inference).filter(
+    (one) => !inCalls.has(one) && one.method !== '',
+  )
+  const known = withUnpaired(timed ? [timed, ...untimed] : untimed, left, nameOf, 'unanswered')
+  const rare = withUnpaired(rarePairs(known.rest, nameOf), known.rest, nameOf, 'unread')
+  return [...known.kinds, ...rare.kinds, ...unpairedKinds(rare.rest, nameOf)]
+}
+
+/** Gives each kind the messages that have its name and no reply, with this `fate`. `rest` belongs to none of them. */
+function withUnpaired(
+  paired: readonly (readonly RoundTrip[])[],
+  messages: readonly Transfer[],
+  nameOf: NameOf,
+  fate: 'unanswered' | 'unread',
+): { kinds: NamedKind[]; rest: Transfer[] } {
+  const usualName = (pairs: readonly RoundTrip[], side: keyof RoundTrip): string | undefined => {
+    const names = spreadSample(pairs, SAMPLE_SIZE).map((one) => nameOf(one[side]))
+    return largestGroups(names, String, 1)[0]?.[0]
+  }
+  const kinds = paired.map(
+    (pairs): NamedKind => ({
+      name: usualName(pairs, 'request'),
+      pairs,
+      unanswered: [],
+      unread: [],
+    }),
+  )
+  const replyNames = new Set(paired.map((pairs) => usualName(pairs, 'reply')))
+  const sizes = paired.map((pairs) => new Set(pairs.map(({ request }) => request.bytes)))
+  const inPairs = new Set(paired.flat().flatMap(Object.values))
+  const rest = messages.filter((message) => {
+    if (inPairs.has(message)) return false
     const name = nameOf(message)
     const kind = kinds.find(
       (one, at) => one.name === name && (name || sizes[at]?.has(message.bytes)),
     )
     // A message that has only the size of a request may be gossip.
-    kind?.[name ? 'unanswered' : 'unread'].push(message)
+    kind?.[name ? fate : 'unread'].push(message)
     // A reply that came too late is no kind of its own.
     return kind === undefined && (name === undefined || !replyNames.has(name))
   })
-  const rare = rarePairs(rest, nameOf)
-  const paired = new Set(rare.flat().flatMap(Object.values))
-  return [
-    ...kinds,
-    ...rare.map(kindOf),
-    ...unpairedKinds(
-      rest.filter((one) => !paired.has(one)),
-      nameOf,
-    ),
-  ]
+  return { kinds, rest }
 }
 
 /** Kinds that are too rare for the inference: most messages of one type, each promptly followed by one of another. */

@@ -311,7 +311,11 @@ function evidenceOf(pairing: Pairing): Exchange['evidence'] | undefined {
       ? 'echo'
       : undefined
   if (replyShare < PAIRED_REPLY_SHARE_MIN) return undefined
-  const looksLikeProbe = namedSides(pairs) === 2 || (isSteady && followsTimer(requests.messages))
+  // Scuttlebutt's digests come from a timer and in reaction to others, but each gets exactly one delta.
+  const isOneToOne =
+    pairs.length >= UNIQUE_SHARE_MIN * Math.max(requests.messages.length, replies.messages.length)
+  const looksLikeProbe =
+    namedSides(pairs) === 2 || (isSteady && (isOneToOne || followsTimer(requests.messages)))
   if (isPrompt && looksLikeProbe) return 'prompt-reply'
   // Rare kinds of gossip come in episodes, and so follow each other much sooner than their own rates suggest.
   if (2 * highNs < Math.min(promptNs, PROMPT_SHARE_MAX * replies.anyGapNs)) return 'prompt-reply'

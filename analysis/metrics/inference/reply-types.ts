@@ -7,7 +7,16 @@ import type { ReplyType } from '../../records/round-trip.ts'
 import { PAIRS_MIN, type RoundTrip } from './inferred-cycle.ts'
 import { isText, spreadSample } from './message-fields.ts'
 import { hasProbeName } from './message-names.ts'
-import { bodyOf, CONSTANT_SHARE_MIN, labelledType, nameAt, RECURRENCES_MIN, TEXT_WORD, tokenAt, typePlace } from './message-types.ts'
+import {
+  bodyOf,
+  CONSTANT_SHARE_MIN,
+  labelledType,
+  nameAt,
+  RECURRENCES_MIN,
+  TEXT_WORD,
+  tokenAt,
+  typePlace,
+} from './message-types.ts'
 import type { Transfer } from './pair-messages.ts'
 
 const [SAMPLE_SIZE, WORDS_MAX] = [64, 64]

@@ -43,12 +43,13 @@ export function responseTimes(exchanges: readonly Exchange[]): ResponseTimes {
   }
 }
 
-/** The first and the last write of each connection that was used briefly, and in both directions, as for a state sync. */
+/** The first and the last write of each connection that was used briefly, and in both directions, as for a state sync. HTTP has its calls. */
 export function conversationsIn(writes: readonly Transfer[]): RoundTrip[] {
   return [...Map.groupBy(writes, ({ connection }) => connection).values()].flatMap((inOrder) => {
     const request = inOrder[0] as Transfer
     const reply = inOrder.findLast(({ from }) => from !== request.from)
-    return reply && reply.sentNs - request.sentNs <= CONVERSATION_NS_MAX ? { request, reply } : []
+    const isBrief = reply && reply.sentNs - request.sentNs <= CONVERSATION_NS_MAX
+    return isBrief && request.call === undefined ? { request, reply } : []
   })
 }
 

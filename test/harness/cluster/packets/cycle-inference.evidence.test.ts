@@ -235,5 +235,5 @@ test('our choice and the flag are named only if another kind could be the probe'
     return doubtFinding(doubt, kinds, 30)
   })
   assert.deepEqual([alone, beside.code], [undefined, 'timed-request'])
-  assert.match(beside.message, /UDP 0x01 .*--probe/)
+  assert.match(beside.message, /UDP 0x01.*--probe/)
 })

@@ -20,7 +20,10 @@ const FORMATS: Readonly<Record<string, readonly [Format, readonly string[]]>> = 
       typed(NUMBERS[type], tick, SIZES[type]),
     ['0x01', '0x03', '0x05'],
   ],
-  'a byte before text': [(type, tick) => `${String.fromCharCode(NUMBERS[type])}9f3a1c0e;seq=${tick};version=0;entries=0`, ['0x01', '0x03', '0x05']],
+  'a byte before text': [
+    (type, tick) => `${String.fromCharCode(NUMBERS[type])}9f3a1c0e;seq=${tick};version=0;entries=0`,
+    ['0x01', '0x03', '0x05'],
+  ],
   encrypted: [(type) => noise(SIZES[type]), ['32 B', '300 B', '90 B']],
 }
 

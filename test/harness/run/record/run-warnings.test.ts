@@ -187,11 +187,11 @@ test('a member that nobody probes is named, unless the requests may not be probe
       [C, B],
     ])
       measurement.take(measuredProcess(), { ...probes(agent, 2, target, ...rows), ...more })
-    return notProbed({ ...whole, perAgent: [A, B, C].map((agent) => ({ agent })) }, measurement, [
-      A,
-      B,
-      C,
-    ])
+    const perAgent = [A, B, C].map((agent) => ({
+      agent,
+      probed: measurement.cycles.figures.timesProbed(agent),
+    }))
+    return notProbed({ ...whole, perAgent }, measurement)
   }
   assert.match(found(B)[0].message, /^127.0.0.1:9002 received hardly any .* 60 probes each$/)
   assert.equal(runVerdict({ ...whole, warnings: found(B) }).tone, 'attention')
