@@ -123,7 +123,11 @@ function unpairedKinds(messages: readonly Transfer[], nameOf: NameOf): NamedKind
   const others = new Traffic(messages.filter((one) => !isRequest(one)))
   const mayHaveReply = ({ from, to, sentNs, call }: Transfer): boolean =>
     call === undefined && (others.link(to, from).at(-1)?.sentNs ?? 0) > sentNs
-  const groups = largestGroups(messages, (one) => nameOf(one) ?? sizeOf(one), KINDS_MAX)
+  const groups = largestGroups(
+    messages,
+    (one) => nameOf(one) ?? `${isRequest(one)} ${sizeOf(one)}`,
+    KINDS_MAX,
+  )
   const kinds = groups.flatMap((alike): NamedKind | [] => {
     const first = alike[0] as Transfer
     const name = nameOf(first)
