@@ -102,6 +102,8 @@ function observe(record: Conduct, kind: FindingKind): Observation | string | fal
 const SKIPPED = { few: 20, share: 0.1 }
 /** Encrypted traffic of healthy members leaves some requests whose reply is not certain. */
 const UNREAD_SHARE_MAX = 0.2
+/** A status such as 404, or one that gRPC maps to it, may be an ordinary answer to another request than the probe. */
+const CLIENT_ERROR = /^HTTP 4|^gRPC status (?:[135-9]|1[016])$/
 /** A few errors are ordinary under faults. */
 const MANY_ERROR_LINES = 1000
 
@@ -223,10 +225,9 @@ const RUN_RULES: Rules<RunRecord> = {
     return !!lost && isJudged && `${plural(lost, timedNouns(record).countedProbe)} timed out`
   },
   'error-replies': (record) => {
-    // A status such as 404 may be an ordinary answer to another request than the probe.
     const others = record.exchanges
       ?.flatMap(errorsIn)
-      .filter(({ status }) => !status?.startsWith('HTTP 4'))
+      .filter(({ status }) => !CLIENT_ERROR.test(status ?? ''))
     const isOfTimed = errorsIn(record.outcomes).length > 0
     const errors = isOfTimed ? errorsIn(record.outcomes) : (others ?? [])
     const requests = plural(

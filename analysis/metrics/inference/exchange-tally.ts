@@ -111,10 +111,10 @@ function merged(earlier: Tally, later: Tally): Tally {
 }
 
 export function exchangesIn(tallies: readonly Tally[], seconds: number): Exchange[] {
-  return tallies.map(({ name, isOneWay, answer, rtts, links, ...rest }) => {
+  return tallies.map(({ name, isOneWay, answer, rtts, links, ...rest }, at) => {
     const label = rest.transport.toUpperCase()
-    const isUnique = tallies.filter((one) => one.name === name).length === 1
-    const sized = name && isUnique ? name : `${name ?? label} ${rest.requestBytes} B`
+    const isFirst = tallies.findIndex((one) => one.name === name) === at
+    const sized = name && isFirst ? name : `${name ?? label} ${rest.requestBytes} B`
     return {
       name: name === OTHER ? `${label} ${OTHER}` : sized,
       perSecond: rest.count / seconds,

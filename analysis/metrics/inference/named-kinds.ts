@@ -8,6 +8,7 @@ import {
   unpairedIn,
 } from './inferred-cycle.ts'
 import type { NameOf } from './kind-names.ts'
+import { isAbout } from './match-kinds.ts'
 import { KINDS_MAX, largestGroups, similarSize, spreadSample } from './message-fields.ts'
 import { isTypedAsProbe } from './message-names.ts'
 import type { Requests } from './outcomes.ts'
@@ -37,13 +38,20 @@ export function namedKinds(
   transfers: readonly Transfer[],
   nameOf: NameOf,
 ): NamedKind[] {
-  const [timed, ...others] = kindsOf(inference)
+  const [found, ...others] = kindsOf(inference)
   // HTTP says better than the inference which messages belong together.
   const calls = [...Map.groupBy(transfers, ({ call }) => call).values()].flatMap(
     ([request, reply, more]) =>
       request?.method && reply?.method === '' && !more ? { request, reply } : [],
   )
   const inCalls = new Set(calls.map(({ request }) => request))
+  // The inference keeps few kinds, and so may miss calls like the timed ones.
+  const usual = found?.at(-1)?.request
+  const isLikeTimed = ({ request }: RoundTrip): boolean =>
+    usual !== undefined && isAbout(request.bytes, usual.bytes) && nameOf(request) === nameOf(usual)
+  const timed = found && [
+    ...new Map([...found, ...calls.filter(isLikeTimed)].map((one) => [one.request, one])).values(),
+  ]
   const inTimed = new Set(timed?.map(({ request }) => request))
   // A kind with many names has no type in that place.
   const byName = (pairs: RoundTrip[]): RoundTrip[][] => {

@@ -55,6 +55,9 @@ export type ClosedCycle = ObservedCycle & {
 /** The kind of request to time: the name that the user gave, or the kind that an earlier run chose. */
 export type Choice = string | TimedKind
 
+/** The ends of a measurement, once they are known. */
+export type Window = Readonly<Record<'beganAtNs' | 'endedAtNs', number | undefined>>
+
 const PACKETS_ENDED =
   'the members fell silent, or the machine was too busy to read their packets in time'
 const SILENCE_NS_MIN = 1e9
@@ -76,7 +79,9 @@ export class CycleInference {
   /** These two are from the last analysis that gave cycles, which had the most messages to go by. */
   assumptions: ReadonlySet<RttAssumption> = new Set()
   doubt: ProbeDoubt | undefined
-  #table: ExchangeTable | undefined
+  /** If a run sets it, the table covers exactly that time. */
+  window: Window | undefined
+  #table = new ExchangeTable()
   readonly #log = new TransferLog()
   /** By prober: how many cycles were reported, and when the last one began. */
   readonly #reported = new Map<string, { readonly count: number; readonly sentNs: number }>()
@@ -110,22 +115,21 @@ export class CycleInference {
 
   /** Up to the last analysis. */
   get exchanges(): Exchange[] {
-    return this.#table?.exchanges ?? []
+    return this.#table.exchanges
   }
 
   /** Also without an RTT. Undefined if the members send no requests, or if a decoder pairs them. */
   get outcomes(): Outcomes | undefined {
-    const [first] = this.exchanges
     if (this.#decodedAcksNs !== undefined) return undefined
-    return first?.isTimed
-      ? outcomes.parse(first)
-      : outcomesWithoutPairs(this.withheld, this.exchanges)
+    const { exchanges } = this
+    const [first] = exchanges
+    return first?.isTimed ? outcomes.parse(first) : outcomesWithoutPairs(this.withheld, exchanges)
   }
 
   /** Leaves the time until now out of `coverage` and the table. */
   restartCoverage(nowNs: number): void {
     this.#firstNs = nowNs
-    this.#table = undefined
+    this.#table = new ExchangeTable()
     this.#forgetCycles()
   }
 
@@ -163,7 +167,9 @@ export class CycleInference {
     const analyses = this.#decodedAcksNs
       ? this.#inferBesideDecoded(nowNs, memberAt)
       : this.#inferBothTransports(nowNs, memberAt)
-    this.#openTable.take(analyses, { toNs: nowNs, readNs: this.#readUntilNs }, memberAt)
+    const { beganAtNs = this.window ? nowNs : this.#firstNs, endedAtNs = nowNs } = this.window ?? {}
+    const span = { fromNs: beganAtNs, toNs: Math.min(nowNs, endedAtNs), readNs: this.#readUntilNs }
+    this.#table.take(analyses, span, memberAt)
     const [{ inference, transfers, hasUnknownSenders, transport }] = analyses
     if (this.#decodedAcksNs !== undefined) return []
     if ('withheld' in inference) {
@@ -217,11 +223,6 @@ export class CycleInference {
     )
   }
 
-  get #openTable(): ExchangeTable {
-    this.#table ??= new ExchangeTable(this.#firstNs)
-    return this.#table
-  }
-
   /**
    * The transport of the RTT comes first. Members that answer datagrams probe with them, even if their state syncs over TCP
    * are busier, unless only those call themselves pings.
@@ -246,7 +247,7 @@ export class CycleInference {
       [tcp, udp],
       [beside, udp],
     ] as const) {
-      const kind = kindNamed(probe, one.transport, this.#openTable.kindsIn(one))
+      const kind = kindNamed(probe, one.transport, this.#table.kindsIn(one))
       if (kind) return [{ ...one, inference: timing(kind, one.inference) }, other]
     }
     return [{ ...udp, transfers: [], inference: { withheld: NO_SUCH_PROBE } }, udp, beside]
@@ -272,7 +273,7 @@ export class CycleInference {
     const warm = analysis.transfers.filter(({ sentNs }) => sentNs >= this.#firstNs)
     let { inference } = analysis
     if (typeof choice === 'object' && choice.transport === transport)
-      inference = withTimedKind(inference, warm, choice, this.#openTable.kindsIn(analysis))
+      inference = withTimedKind(inference, warm, choice, this.#table.kindsIn(analysis))
     const rare = 'withheld' in inference ? rareRequests(warm) : []
     return { ...analysis, inference: rare.length > 0 ? answeredOnly(rare) : inference }
   }

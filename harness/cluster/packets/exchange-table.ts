@@ -29,24 +29,17 @@ const OVERLAP = { messages: 3000, ns: 60e9 }
 
 export class ExchangeTable {
   #settled: Tally[] = []
-  #exchanges: Exchange[] | undefined
-  readonly #beganNs: number
-  /** Messages before `span` are settled. */
-  #open: { readonly kinds: readonly SeenKind[]; readonly span: Span }
+  #settledNs = Number.NEGATIVE_INFINITY
+  /** The kinds of the last analysis, and the measurement up to its time. */
+  #kinds: readonly SeenKind[] = []
+  #span: Span = { fromNs: 0, toNs: 0, readNs: 0 }
   /** A transport keeps its names once messages have been settled under them. */
   readonly #namers = new Map<string, NameOf>()
   #memberAt = (host: string): string => host
 
-  constructor(beganNs: number) {
-    this.#beganNs = beganNs
-    this.#open = { kinds: [], span: { fromNs: beganNs, toNs: beganNs, readNs: beganNs } }
-  }
-
   get exchanges(): Exchange[] {
-    const { kinds, span } = this.#open
-    const seconds = (span.toNs - this.#beganNs) / 1e9
-    this.#exchanges ??= exchangesIn(withKinds(this.#settled, kinds, span, this.#memberAt), seconds)
-    return this.#exchanges
+    const { fromNs, toNs } = this.#span
+    return exchangesIn(this.#talliesUntil(toNs), (toNs - fromNs) / 1e9)
   }
 
   kindsIn(analysis: Analysis): NamedKind[] {
@@ -59,29 +52,28 @@ export class ExchangeTable {
   /** The first analysis is that of the timed transport. */
   take(
     analyses: readonly Analysis[],
-    now: Omit<Span, 'fromNs'>,
+    span: Span,
     memberAt: (host: string) => string | undefined,
   ): void {
-    this.#exchanges = undefined
     this.#memberAt = (host) => memberAt(host) ?? host
     const kinds = analyses.flatMap((analysis, rank) => {
       const { transport, inference, transfers } = analysis
       return this.kindsIn(analysis).map((kind, at): SeenKind => {
         if (rank + at > 0 || 'withheld' in inference) return { ...kind, transport }
         const isEchoProven = transport === 'udp' && inference.areRepliesAssumed === false
-        const timed = { ...timedRequests(inference, transfers), isEchoProven }
-        return { ...kind, transport, timed }
+        const requests = kind.pairs[0]?.request.method ? kind : timedRequests(inference, transfers)
+        return { ...kind, transport, timed: { ...requests, isEchoProven } }
       })
     })
     // Cycles that last for most of the run stand, even if a later analysis finds none. Others were a chance pattern.
-    const { toNs: timedUntilNs } = this.#open.span
-    const wereLasting = this.#open.kinds[0]?.timed && timedUntilNs > (this.#beganNs + now.toNs) / 2
-    if (wereLasting && !kinds[0]?.timed) this.#settle(timedUntilNs)
-    this.#open = { kinds, span: { ...this.#open.span, ...now } }
+    const wereLasting = this.#kinds[0]?.timed && this.#span.toNs > (span.fromNs + span.toNs) / 2
+    if (wereLasting && !kinds[0]?.timed) this.#settle(this.#span.toNs)
+    this.#kinds = kinds
+    this.#span = span
     const lastOld = analyses.map(
       ({ transfers }) => transfers.at(-OVERLAP.messages)?.sentNs ?? -Infinity,
     )
-    if (!this.#settle(Math.max(now.toNs - OVERLAP.ns, ...lastOld))) return
+    if (!this.#settle(Math.max(span.toNs - OVERLAP.ns, ...lastOld))) return
     for (const one of analyses)
       if (kindsOf(one.inference).flat().length > 0)
         this.#namers.set(one.transport, this.#namerOf(one))
@@ -89,12 +81,16 @@ export class ExchangeTable {
 
   /** Returns whether there was anything to settle. */
   #settle(untilNs: number): boolean {
-    const { kinds, span } = this.#open
-    const toNs = Math.min(untilNs, span.toNs)
-    if (toNs <= span.fromNs) return false
-    this.#settled = withKinds(this.#settled, kinds, { ...span, toNs }, this.#memberAt)
-    this.#open = { kinds, span: { ...span, fromNs: toNs } }
+    const toNs = Math.min(untilNs, this.#span.toNs)
+    if (toNs <= Math.max(this.#span.fromNs, this.#settledNs)) return false
+    this.#settled = this.#talliesUntil(toNs)
+    this.#settledNs = toNs
     return true
+  }
+
+  #talliesUntil(toNs: number): Tally[] {
+    const fromNs = Math.max(this.#span.fromNs, this.#settledNs)
+    return withKinds(this.#settled, this.#kinds, { ...this.#span, fromNs, toNs }, this.#memberAt)
   }
 
   #namerOf({ transport, inference, transfers }: Analysis): NameOf {

@@ -30,7 +30,7 @@ import type { ReceivedEvent, ReceivedProbes } from '../members/member-rows.ts'
 import { cycleSpans, type ObservedCycle } from '../telemetry/cycle-spans.ts'
 import type { SpanExporter } from '../telemetry/span-exporter.ts'
 import { AnalysisPace, ownTurn } from './analysis-pace.ts'
-import { type Choice, CycleInference, type MemberAt } from './cycle-inference.ts'
+import { type Choice, CycleInference, type MemberAt, type Window } from './cycle-inference.ts'
 import { type DecodedCycle, EmbeddedMemberlist } from './embedded-memberlist.ts'
 import { PacketRtt } from './packet-rtt.ts'
 import type { PacketStatistics } from './packet-statistics.ts'
@@ -90,7 +90,6 @@ export class LiveObserver {
   #hasCaughtUp = false
   #isCatchingUp = false
   #isReporting = true
-  #counted: { exchanges: ExchangeRow[] | undefined; outcomes: Outcomes | undefined } | undefined
   #listener: (event: ReceivedEvent) => void = () => {}
   #memberAt: MemberAt = () => undefined
 
@@ -164,9 +163,8 @@ export class LiveObserver {
     return this.source === 'inferred' ? this.#inference?.doubt : undefined
   }
 
-  /** As of the last `catchUp` after the warm-up, because members go on sending while they are stopped. */
   get exchanges(): ExchangeRow[] {
-    return (this.#counted ?? this.#inference)?.exchanges ?? []
+    return this.#inference?.exchanges ?? []
   }
 
   /** Empty unless the RTT is inferred or its format recognized. */
@@ -177,7 +175,7 @@ export class LiveObserver {
   /** A decoder and the members' events count the probes themselves, whereas a log has only the answered ones. */
   get outcomes(): Outcomes | undefined {
     if (this.#source === 'decoder' || this.#source === 'events') return undefined
-    const { outcomes } = this.#counted ?? {}
+    const { outcomes } = this.#inference ?? {}
     const isSound = outcomes?.unread === 0 && (this.#inference?.doubt ?? 'unnamed') === 'unnamed'
     return this.#source !== 'log' || (isSound && outcomes?.replies.length) ? outcomes : undefined
   }
@@ -190,6 +188,11 @@ export class LiveObserver {
   listen(listener: (event: ReceivedEvent) => void, memberAt: MemberAt): void {
     this.#listener = listener
     this.#memberAt = memberAt
+  }
+
+  /** Limits the table of exchanges to a measurement. */
+  countIn(window: Window): void {
+    if (this.#inference) this.#inference.window = window
   }
 
   /** From now on, only `onExchange` hears of packets. */
@@ -238,8 +241,6 @@ export class LiveObserver {
     // The first report is asked for when the warm-up ends.
     if (!this.#hasCaughtUp) this.#inference?.restartCoverage(atNs)
     if (this.#hasCaughtUp || !this.#options.isUnwatched) this.#infer(atNs)
-    if (this.#hasCaughtUp)
-      this.#counted = { exchanges: this.#inference?.exchanges, outcomes: this.#inference?.outcomes }
     this.#hasCaughtUp = true
   }
 

@@ -42,6 +42,7 @@ export function packetsRecorder(run: Run): PacketsRecorder {
     conclude,
     attach({ packetObserver }) {
       run.packetObserver = packetObserver
+      packetObserver?.countIn(measurement)
       run.resources.defer(conclude)
     },
     begin: ({ packetObserver }) => packetObserver?.statistics?.clear(),
