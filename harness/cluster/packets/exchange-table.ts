@@ -29,6 +29,7 @@ const OVERLAP = { messages: 3000, ns: 60e9 }
 
 export class ExchangeTable {
   #settled: Tally[] = []
+  #exchanges: Exchange[] | undefined
   #settledNs = Number.NEGATIVE_INFINITY
   /** The kinds of the last analysis, and the measurement up to its time. */
   #kinds: readonly SeenKind[] = []
@@ -39,7 +40,8 @@ export class ExchangeTable {
 
   get exchanges(): Exchange[] {
     const { fromNs, toNs } = this.#span
-    return exchangesIn(this.#talliesUntil(toNs), (toNs - fromNs) / 1e9)
+    this.#exchanges ??= exchangesIn(this.#talliesUntil(toNs), (toNs - fromNs) / 1e9)
+    return this.#exchanges
   }
 
   kindsIn(analysis: Analysis): NamedKind[] {
@@ -70,6 +72,7 @@ export class ExchangeTable {
     if (wereLasting && !kinds[0]?.timed) this.#settle(this.#span.toNs)
     this.#kinds = kinds
     this.#span = span
+    this.#exchanges = undefined
     const lastOld = analyses.map(
       ({ transfers }) => transfers.at(-OVERLAP.messages)?.sentNs ?? -Infinity,
     )
