@@ -34,6 +34,8 @@ const CODE_BITS_MAX = 13
 
 /** One direction of a connection. It must get every header block from its first on, and misses fields that were stored before that. */
 export class HeaderReader {
+  /** A block has referred to a field that was missed, so any field may seem absent. */
+  hasGaps = false
   readonly #dynamic: Field[] = []
   #block: Uint8Array = new Uint8Array()
   #at = 0
@@ -65,6 +67,7 @@ export class HeaderReader {
   }
 
   #lookUp(index: number): Field {
+    this.hasGaps ||= index > STATIC_FIELDS + this.#dynamic.length
     return index <= STATIC_FIELDS ? STATIC_TABLE[index] : this.#dynamic[index - STATIC_FIELDS - 1]
   }
 

@@ -127,7 +127,7 @@ class Direction {
     const stream = known ?? this.#openStream(frame, headers[':status'] ? '' : headers[':path'])
     const error = errorStatus(headers[':status'], headers['grpc-status'])
     const isGrpc = stream.method === '' && headers['content-type']?.startsWith('application/grpc')
-    const owesStatus = isWhole && !error && (stream.lacksStatus || isGrpc)
+    const owesStatus = isWhole && !this.#headers.hasGaps && !error && (stream.lacksStatus || isGrpc)
     const wasMarked = stream.lacksStatus ? '' : undefined
     stream.lacksStatus = Boolean(owesStatus) && headers['grpc-status'] === undefined
     stream.hasEnded ||= (frame.flags & END_STREAM) !== 0

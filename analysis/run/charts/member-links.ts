@@ -1,6 +1,7 @@
 /** Who talks to whom: the requests and one-way messages per second, by sender and recipient. */
-import { categoryAxis, round } from '../../charts/axes.ts'
+import { categoryAxis } from '../../charts/axes.ts'
 import { baseOption, type Chart, color, TOOLTIP } from '../../charts/chart.ts'
+import { shortNames } from '../../charts/short-names.ts'
 import { formatNumber } from '../../formatting/format.ts'
 import { linksIn } from '../../metrics/detection/member-links.ts'
 import type { RunRecord } from '../../records/run-record.ts'
@@ -15,8 +16,9 @@ export function memberLinksChart({ exchanges, perAgent, durationS }: RunRecord):
   const members = [...new Set([...perAgent.map(({ agent }) => agent), ...ends])]
   const data = links.map(({ from, to, count }) => ({
     name: `${from} → ${to}`,
-    value: [members.indexOf(to), members.indexOf(from), round(count / durationS)] as const,
+    value: [members.indexOf(to), members.indexOf(from), Number((count / durationS).toPrecision(3))] as const,
   }))
+  const names = members.map(shortNames(members))
   const label = { show: members.length <= LABELLED_MAX, color: color('ink') }
   return {
     id: 'member-links',
@@ -24,9 +26,10 @@ export function memberLinksChart({ exchanges, perAgent, durationS }: RunRecord):
     summary: 'Requests and one-way messages per second, without replies. An empty cell has none.',
     heightPx: Math.min(640, 120 + 36 * members.length),
     option: baseOption({
+      legend: { show: false },
       tooltip: { ...TOOLTIP, trigger: 'item' },
-      xAxis: categoryAxis('Recipient', members),
-      yAxis: categoryAxis('Sender', members, { inverse: true }),
+      xAxis: categoryAxis('Recipient', names),
+      yAxis: categoryAxis('Sender', names, { inverse: true }),
       visualMap: {
         show: false,
         min: 0,

@@ -149,6 +149,10 @@ test('a reset stream is an error, and so is a gRPC reply without its status', as
     [...calls.values()].map((parts) => parts.findLast(({ status }) => status !== undefined).status),
     ['', 'no gRPC status', 'stream reset', 'stream reset', 'no gRPC status', ''],
   )
+  // A response of gRPC, and trailers that refer to a field from before the capture.
+  const type = Buffer.from('application/grpc').toString('hex')
+  const late = segmentOf(Buffer.from(`000013010400000001885f10${type}000000000000000001000001010500000001c0`, 'hex'))
+  assert.equal(framingOf(late).read(late, 0).at(-1).status, '')
 })
 
 test('an error status is read from HTTP/1, from HTTP/2’s headers and from gRPC’s trailers', async () => {
