@@ -69,7 +69,7 @@ export function namedKinds(
   )
   const known = withUnpaired(timed ? [timed, ...untimed] : untimed, left, nameOf, 'unanswered')
   const rare = withUnpaired(rarePairs(known.rest, nameOf), known.rest, nameOf, 'unread')
-  return [...known.kinds, ...rare.kinds, ...unpairedKinds(rare.rest, nameOf)]
+  return [...known.kinds, ...rare.kinds, ...unpairedKinds(rare.rest, left, nameOf)]
 }
 
 /** Gives each kind the messages that have its name and no reply, with this `fate`. `rest` belongs to none of them. */
@@ -122,13 +122,13 @@ function rarePairs(messages: readonly Transfer[], nameOf: NameOf): RoundTrip[][]
 }
 
 /** Without a pair, only a name or HTTP shows which messages are requests. Any other message that came back may be the reply. */
-function unpairedKinds(messages: readonly Transfer[], nameOf: NameOf): NamedKind[] {
+function unpairedKinds(messages: Transfer[], all: Transfer[], nameOf: NameOf): NamedKind[] {
   const sizeOf = similarSize(messages)
   const byCall = Map.groupBy(messages, ({ call }) => call)
   // The messages of a stream may be heartbeats.
   const isRequest = ({ method, call, content }: Transfer): boolean =>
     method ? byCall.get(call)?.length === 1 : isTypedAsProbe(content)
-  const others = new Traffic(messages.filter((one) => !isRequest(one)))
+  const others = new Traffic(all.filter((one) => !isRequest(one)))
   const mayHaveReply = ({ from, to, sentNs, call }: Transfer): boolean =>
     call === undefined && (others.link(to, from).at(-1)?.sentNs ?? 0) > sentNs
   const groups = largestGroups(
@@ -142,7 +142,7 @@ function unpairedKinds(messages: readonly Transfer[], nameOf: NameOf): NamedKind
     const countMin = Math.max(RECURRENCES_MIN, name ? 0 : SIZE_SHARE_MIN * messages.length)
     if (!first.method && alike.length < countMin) return []
     const { unanswered = [], unread = [] } = Object.groupBy(alike, (one) =>
-      mayHaveReply(one) ? 'unread' : 'unanswered',
+      isRequest(one) && !mayHaveReply(one) ? 'unanswered' : 'unread',
     )
     return { name, pairs: [], unanswered, unread, isOneWay: !isRequest(first) }
   })
