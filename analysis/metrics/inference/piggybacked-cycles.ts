@@ -38,6 +38,9 @@ export function withPiggybacked(inference: Cycles, transfers: readonly Transfer[
   )
   // A reply that is much quicker than all known ones belongs to another request.
   const responseNsMin = min(known.map(responseNs)) / 2
+  // Gossip may share most of its text with an ack, but a plain ping's plain ack would have been found by its kind.
+  const arePlain = (ping: Message, ack: Transfer): boolean =>
+    undecided.includes(ping.transfer) && known.some(({ reply }) => reply.bytes === ack.bytes)
   const added = candidates.flatMap((ping): InferredCycle[] => {
     const isOnlyPing = candidates.every(
       (other) =>
@@ -47,7 +50,7 @@ export function withPiggybacked(inference: Cycles, transfers: readonly Transfer[
     )
     const [ack, second] = traffic
       .responses(ping, periodNs / 2)
-      .filter(({ transfer }) => hasAck(transfer))
+      .filter(({ transfer }) => hasAck(transfer) && !arePlain(ping, transfer))
     if (!isOnlyPing || ack === undefined || second !== undefined) return []
     const pair = { request: ping.transfer, reply: ack.transfer }
     return responseNs(pair) < responseNsMin
