@@ -1,7 +1,7 @@
 /** Infers probe cycles from messages whose kinds can be told apart, by their content or their size. */
 
 import { mean, quantile } from 'simple-statistics'
-import { gapsOf } from './background-requests.ts'
+import { gapsOf, timerTicks } from './background-requests.ts'
 import {
   chooseProbe,
   hasNamedProbes,
@@ -97,8 +97,8 @@ function answeredCycles(requests: readonly Message[], areCertain: boolean): Infe
     one.reply ? { ...cycleOf(one, []), prober: one.reply.to } : [],
   )
   const open = requests.filter(isUnpaired).map(({ transfer }) => transfer)
-  const [unanswered, undecided] = areCertain ? [open, []] : [[], open]
-  return { cycles, periodNs: null, undecided, unanswered }
+  if (!areCertain) return { cycles, periodNs: null, undecided: open }
+  return { cycles, periodNs: null, undecided: [], unanswered: open }
 }
 
 /** Adds the indirect probes and timeouts, if each member sends one of `requests` per period. */
@@ -112,12 +112,15 @@ function timedCycles(
   if (delaysNs.length < PAIRS_MIN) return { withheld: PINGS_UNANSWERED }
   const usualNs = quantile(delaysNs, 0.75)
   const windowNs = Math.max(WINDOW_NS_MIN, 4 * usualNs)
+  const gapsNs = gapsOf(requests)
   // Given longer, a member sends requests of its own anyway.
-  const relayNs = Math.min(windowNs, mean([0, ...gapsOf(requests)]) / 16)
+  const relayNs = Math.min(windowNs, mean([0, ...gapsNs]) / 16)
   const ofKind = new Set(requests)
   const relays = findRelays(traffic, (one) => ofKind.has(one), relayNs)
   const indirect = new Set([...relays.values()].flat().flatMap((one) => [one.request, one.ping]))
-  const unrelayed = requests.filter((one) => !indirect.has(one))
+  // A request for another member would come between two ticks, and so leave a short gap.
+  const areAllTicks = timerTicks(requests) === gapsNs.length
+  const unrelayed = requests.filter((one) => areAllTicks || !indirect.has(one))
   const own = unrelayed.filter(({ from }) => from === (observer ?? from))
   const answered = own.filter(({ reply }) => reply !== undefined)
   const schedule = scheduleOf(own)

@@ -45,7 +45,7 @@ export function timedRequests(inference: Cycles, transfers: readonly Transfer[])
     method === usual?.method && isAbout(bytes, usual?.bytes ?? 0)
   const unread =
     periodNs === null && unanswered === undefined
-      ? unpairedIn(transfers, inference).filter(isAlike)
+      ? [...new Set([...undecided, ...unpairedIn(transfers, inference).filter(isAlike)])]
       : undecided
   return { pairs, unanswered: [...failed, ...(unanswered ?? [])], unread }
 }
