@@ -23,7 +23,7 @@ function partsOf(content: string): string[] | undefined {
   const start = START.exec(content)?.[0] ?? ''
   const [, ...rests] = content.split(start)
   const parts = rests.map((rest) => start + rest)
-  if (isBatch(parts)) return parts
+  if (!rests.includes('') && isBatch(parts)) return parts
   for (
     let size = RECORD_BYTES_MIN;
     size <= Math.min(RECORD_BYTES_MAX, content.length / 2);
