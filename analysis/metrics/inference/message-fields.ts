@@ -20,7 +20,7 @@ export const SIZE_STEP_MAX = 4
 /** A type field has few values: the most frequent `KINDS_MAX` cover nearly all messages. */
 export const KINDS_MAX = 8
 const TYPED_SHARE_MIN = 0.85
-const TYPE_FIELDS_MAX = 10
+const [TYPE_FIELDS_MAX, LIKELIEST_FIELDS] = [10, 3]
 
 /** At most `countMax` items, spread over the list. Their spacing is uneven, because traffic repeats in short patterns. */
 export function spreadSample<Item>(items: readonly Item[], countMax: number): readonly Item[] {
@@ -130,12 +130,14 @@ export function typeFields(messages: readonly Message[], fields: readonly Field[
   }
   consider(({ transfer }) => transfer.method)
   // A word that few messages have, such as a name in the first gossip, must not crowd out the true type.
+  // The likeliest fields keep their place, because replies are rare too if most requests are lost.
   const rare: Field[] = []
   for (const field of fields) {
     if (byDivision.size === TYPE_FIELDS_MAX) break
     if (hasManyValues(field)) continue
     const [commonest = []] = largestGroups(sample, field, 1)
-    if (commonest.length <= TYPED_SHARE_MIN * sample.length) consider(field)
+    const isLikely = fields.indexOf(field) < LIKELIEST_FIELDS
+    if (isLikely || commonest.length <= TYPED_SHARE_MIN * sample.length) consider(field)
     else if (commonest.length < sample.length) rare.push(field)
   }
   for (const field of rare) if (byDivision.size < TYPE_FIELDS_MAX) consider(field)
