@@ -12,7 +12,7 @@ import {
   largestGroups,
   typeFields,
 } from './message-fields.ts'
-import { namedSides } from './message-names.ts'
+import { isNamedProbe, namedSides } from './message-names.ts'
 import { bytesOf, clearCount, type Exchange, Kind, pairKinds, type Routing } from './pair-kinds.ts'
 import type { Message, Traffic } from './pair-messages.ts'
 
@@ -81,17 +81,19 @@ export function findExchanges(
     const preceded = exchanges.filter((one) => rivals.some((rival) => echoesSooner(rival, one)))
     return { typeOf, exchanges, contested: new Set([...contested, ...preceded]) }
   }
+  const trialsOf = (typeOf: Field): Trial[] =>
+    routings
+      .map((routing) => ({ routing, ...exchangesIn(latest, typeOf, routing) }))
+      .filter(({ exchanges }) => exchanges.length > 0)
   const trials: Trial[] = []
   for (const typeOf of typeFields(traffic.messages, fields)) {
-    trials.push(
-      ...routings.map((routing) => ({ routing, ...exchangesIn(latest, typeOf, routing) })),
-    )
+    trials.push(...trialsOf(typeOf))
     if (trials.some((trial) => isConclusive(trial, latest.length))) break
   }
-  const [best] = CRITERIA.reduce(
-    withHighest,
-    trials.filter(({ exchanges }) => exchanges.length > 0),
-  )
+  // If only one of two members probes, the type passes for an address, but a name still shows the requests.
+  if (trials.length === 0 && traffic.bySender.size === 2)
+    trials.push(...trialsOf((one) => Number(isNamedProbe(one))))
+  const [best] = CRITERIA.reduce(withHighest, trials)
   if (best === undefined || latest.length === traffic.messages.length) return best
   const whole = exchangesIn(traffic.messages, best.typeOf, best.routing)
   return whole.exchanges.length > 0 ? whole : undefined
@@ -156,11 +158,12 @@ function withoutRivals(candidates: readonly Exchange[]): Omit<Exchanges, 'typeOf
         other.pairs.length > later.requests.length / 2,
     )
   const openings = candidates.filter((one) => !follows(candidates, one))
+  const thirds = candidates.filter((one) => follows(openings[0] ? openings : candidates, one))
+  // If members count in step, a third message also seems to echo a request of its recipient.
+  const endsInThird = ({ replies, pairs }: Exchange): boolean =>
+    thirds.some((one) => one.replies === replies && one.pairs.length > pairs.length)
   const ranked = candidates
-    .filter(
-      (one) =>
-        !follows(openings.length > 0 ? openings : candidates, one) || namedSides(one.pairs) === 2,
-    )
+    .filter((one) => !(thirds.includes(one) || endsInThird(one)) || namedSides(one.pairs) === 2)
     .map((exchange) => ({
       exchange,
       rank: 3 * STRENGTH[exchange.evidence] + namedSides(exchange.pairs),
