@@ -23,9 +23,15 @@ export async function previousRun(
     const { command } = other.implementation
     if (command !== undefined && command !== record.implementation.command) continue
     if (comparableRttSource(other) !== comparableRttSource(record)) continue
+    if (isTimedOtherwise(record, other)) continue
     if (contradictions(conditions, circumstancesOf(other)).length === 0) return other
   }
   return undefined
+}
+
+/** The exchange that one run timed was an untimed one in the other. */
+function isTimedOtherwise({ exchanges = [] }: RunRecord, other: RunRecord): boolean {
+  return exchanges.some(({ name, isTimed }) => !isTimed && name === other.requestKinds?.[0]?.name)
 }
 
 function hasValidMedian(record: RunRecord): boolean {

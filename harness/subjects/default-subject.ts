@@ -1,6 +1,7 @@
 /** Chooses the subject of a command that names none. */
 import { existsSync } from 'node:fs'
 import { join, relative } from 'node:path'
+import { shellWord } from '../../analysis/formatting/shell-word.ts'
 import { isMasked } from '../machine/credentials.ts'
 import { checkoutAround } from '../machine/files/read.ts'
 import { nearestRun } from '../machine/last-command.ts'
@@ -58,7 +59,7 @@ export function describeLastRun(
     commandsIn(command).length > 1
       ? `Using the commands of the last run in ${place}: ${quotedCommands(command)}`
       : `Using the command of the last run in ${place}: ${command}`,
-    ...(flags.length === 0 ? [] : [`Its cluster had: ${flags.join(' ')}`]),
+    ...(flags.length === 0 ? [] : [`It had: ${flags.map(shellWord).join(' ')}`]),
   ]
 }
 

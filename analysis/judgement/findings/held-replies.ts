@@ -5,7 +5,6 @@
 import { mean } from 'simple-statistics'
 import { formatPercent } from '../../formatting/format.ts'
 import { seemsOneWay } from '../../metrics/inference/cycles-by-time.ts'
-import { PAIRS_MIN } from '../../metrics/inference/inferred-cycle.ts'
 import { isErrorName, isOtherReply } from '../../metrics/inference/reply-types.ts'
 import {
   countOf,
@@ -42,20 +41,19 @@ export function timedReplyRow(runs: Sides<readonly RunRecord[]>): Row | undefine
     : undefined
 }
 
-/** `kinds` has the counterparts of one untimed kind in each side's runs. A reply that has new words but no error's is an ordinary edit. */
+/** `kinds` has the counterparts of one untimed kind in each side's runs. A reply that has new words but the same name is an ordinary edit. */
 export function untimedReplyRow(
   kinds: Sides<readonly Exchange[]>,
   id: string,
   name: string,
 ): Row | undefined {
   const outcomesOf = (one: Exchange): Outcomes | [] => {
-    if (!one.isOneWay) return one.rtt || one.unanswered > 0 ? { ...one, unread: 0 } : []
-    // Fewer may have had replies that could not be paired.
-    return one.count >= PAIRS_MIN ? { replies: [], unanswered: one.count, unread: 0 } : []
+    if (one.isOneWay) return { replies: [], unanswered: one.count, unread: 0 }
+    return one.rtt || one.unanswered > 0 ? { ...one, unread: 0 } : []
   }
   const [base, candidate] = [kinds.base.flatMap(outcomesOf), kinds.candidate.flatMap(outcomesOf)]
-  const isNumbered = (reply: Reply): boolean => /^(?:0x\w+|\d{1,2})$/.test(reply.name ?? '')
-  return replyRow({ base, candidate }, id, name, isNumbered)
+  const known = new Set(base.flatMap(({ replies }) => replies.map((one) => one.name)))
+  return replyRow({ base, candidate }, id, name, (reply) => !known.has(reply.name))
 }
 
 /** `isTyped` says whether another type of this reply counts. */
@@ -91,7 +89,7 @@ function replyRow(
   const clause =
     fall === 'denied'
       ? `${formatPercent(before - after)} of ${requests} get another type of reply: ${mostFrequent(usual)} from the base, and ${other} from the candidate`
-      : `the candidate answers ${formatPercent(after)} of ${requests}, and the base ${formatPercent(before)}${other ? `; its usual other reply is ${other}` : ''}`
+      : `the candidate answers ${formatPercent(after)} of ${requests}${other ? ' properly' : ''}, and the base ${formatPercent(before)}${other ? `; it replies with ${other} instead` : ''}`
   return heldRow({ base: before, candidate: after }, fall, {
     id,
     name: 'Requests answered',

@@ -41,10 +41,29 @@ export function heldRows(runs: Runs): Row[] {
       one.name === kind.name ||
       (isAbout(one.requestBytes ?? 0, kind.requestBytes ?? 0) &&
         isAbout(60 * one.perSecond, 60 * kind.perSecond))
-    const kinds = onEachSide(sides, (side) => presentOf(side).filter(isSame))
+    const kinds = onEachSide(sides, (side) =>
+      presentOf(side)
+        .filter(isSame)
+        .filter((one) => !mayHaveReplies(one, runs)),
+    )
     return untimedReplyRow(kinds, `exchanges.${at}.answered`, kind.name) ?? []
   })
-  return [timed, untimed, rateRow(runs), habitRows(runs)].flat()
+  return [timed, untimed, habitRows(runs), rateRow(runs)].flat()
+}
+
+/** Replies that could not be paired form a one-way kind beside their requests, which is about as frequent and is new. */
+function mayHaveReplies(kind: Exchange, { base, candidate }: Runs): boolean {
+  if (!kind.isOneWay) return false
+  const table = [...base, ...candidate].find(({ exchanges }) =>
+    exchanges?.includes(kind),
+  )?.exchanges
+  const isUsual = ({ name }: Exchange): boolean =>
+    base.every(({ exchanges }) => exchanges?.some((one) => one.name === name))
+  const isAsFrequent = ({ count }: Exchange): boolean =>
+    Math.abs(count - kind.count) <= 1 + kind.count / 4
+  return Boolean(
+    table?.some((one) => one !== kind && one.isOneWay && isAsFrequent(one) && !isUsual(one)),
+  )
 }
 
 /** A scenario's faults cost replies, as many as detection allows. */
@@ -175,7 +194,7 @@ export function changedKinds(runs: Runs): string[] {
     if (!isRarer || kind.isTimed)
       return name && !other && name !== kind.name ? `sends ${name} in place of ${kind.name}` : []
     if (name === undefined) return `no longer sends ${kind.name}`
-    return `sends ${kind.name} ${formatNumber(candidate)} times a second instead of ${formatNumber(base)}`
+    return `sends ${name} ${formatNumber(candidate)} times a second, and the base ${kind.name} ${formatNumber(base)} times`
   })
   return [...changed, ...added]
 }

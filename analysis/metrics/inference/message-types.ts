@@ -1,6 +1,7 @@
 /** Reads a message's type, and gives it a name that may be shown: a word, a small number or a byte. Any other text may be an id or a secret. */
 import type { RoundTrip } from './inferred-cycle.ts'
 import { isText, largestGroups } from './message-fields.ts'
+import { hasProbeName } from './message-names.ts'
 import type { Transfer } from './pair-messages.ts'
 
 /** The n-th byte of a message, or the n-th of its words and numbers. */
@@ -18,7 +19,10 @@ const LABELLED_TYPE =
 
 /** The value after a label such as `type`. */
 export function labelledType(message: Transfer): string | undefined {
-  return LABELLED_TYPE.exec(bodyOf(message))?.[1]
+  const body = bodyOf(message)
+  // Beside a field that is called just `type`, one such as `auth_type` is not that of the message.
+  const start = /^.[^{[]*?(?="type")/s.exec(body)?.[0].length ?? 0
+  return LABELLED_TYPE.exec(body.slice(start))?.[1]
 }
 
 /** Without HTTP's headers and the size of its first chunk. In HTTP/2, one line with the path stands for the headers. */
@@ -69,7 +73,11 @@ function firstDifference(
     growth: reply.bytes - request.bytes,
   }))
   const countMin = Math.max(RECURRENCES_MIN, CONSTANT_SHARE_MIN * pairs.length)
-  for (let at = 0; at < PLACES_MAX; at++) {
+  // A word before `ping` may be a password.
+  const start = inWords
+    ? Math.max(0, rows[0]?.asked.slice(0, PLACES_MAX).findIndex(hasProbeName) ?? 0)
+    : 0
+  for (let at = start; at < PLACES_MAX; at++) {
     const [alike = []] = largestGroups(rows, ({ asked }) => asked[at], 1)
     const value = alike[0]?.asked[at]
     const typed = alike.filter(({ asked, replied, growth }) => {

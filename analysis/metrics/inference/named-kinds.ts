@@ -11,6 +11,7 @@ import type { NameOf } from './kind-names.ts'
 import { isAbout } from './match-kinds.ts'
 import { KINDS_MAX, largestGroups, similarSize, spreadSample } from './message-fields.ts'
 import { isTypedAsProbe } from './message-names.ts'
+import { RECURRENCES_MIN } from './message-types.ts'
 import type { Requests } from './outcomes.ts'
 import { Traffic, type Transfer } from './pair-messages.ts'
 import { pairPromptly } from './rare-requests.ts'
@@ -28,7 +29,7 @@ export type NamedKind = {
 
 /** The name of the row for all messages that are too rare or too varied for one of their own. */
 export const OTHER = 'other'
-const [SAMPLE_SIZE, RECURRENCES_MIN, PAIRED_SHARE_MIN] = [16, 3, 0.65]
+const [SAMPLE_SIZE, PAIRED_SHARE_MIN] = [16, 0.65]
 /** Encrypted gossip has many sizes, so a size gets a row only with this share of the unpaired messages. */
 const SIZE_SHARE_MIN = 0.2
 

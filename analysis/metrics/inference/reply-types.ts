@@ -23,10 +23,11 @@ const [SAMPLE_SIZE, WORDS_MAX] = [64, 64]
 /** In binary data, the byte after a word can be a letter by chance, so only the first three count. */
 const BINARY_WORD = /(?:[A-Z]|(?<![A-Za-z])(?![a-f]{3})[a-z])[a-z]{2}/g
 const ACK_WORD = /^(ack|pong|ok)$/i
-const ERROR_WORD = /(?:^| )(nack|nak|err|error|fail(ed|ure)?|busy|denied|refused)$/i
-/** A field such as `"error":null` reports no error, whereas `"ok":false` does. */
-const EMPTY_FIELD = /"\w+": ?(?:null|false|0\b|""|\[\]|\{\})/g
-const NOT_OK = /"(?:ok|success)": ?false/i
+const ERROR_WORD =
+  /(?:^| )(nack|nak|err|error|fail(ed|ure)?|busy|denied|refused|reject(ed)?|invalid|forbidden|unauthorized|unsupported)$/i
+/** A field such as `"error":null` reports no error. A word such as `failed` among the data is a member's state. */
+const ERROR_FIELD =
+  /"err(or)?": ?(?!null|false|0\b|""|\[\]|\{\}| )|"(ok|success)": ?false|^[^{[]*\{[^{[]*"(status|result)": ?"error"/i
 
 export function isErrorName(name = ''): boolean {
   return ERROR_WORD.test(name)
@@ -70,10 +71,11 @@ export function replyTypesIn(pairs: readonly RoundTrip[]): (pair: RoundTrip) => 
     const body = bodyOf(reply)
     const words = wordsOf(body).filter(isOwn).slice(0, WORDS_MAX)
     const token = (place && tokenAt(reply, place)) ?? ''
-    const said = areText ? wordsOf(body.replace(NOT_OK, 'error').replace(EMPTY_FIELD, '')) : []
+    // Outside JSON, a word in the place of the type, or at the start, is no mere key.
+    const leading = /[{[]/.test(body) ? [] : [token, ...(areText ? words.slice(0, 1) : [])]
     const word =
-      said.find((one) => isErrorName(one) && !asked.has(one)) ??
-      labelledType(reply) ??
+      (ERROR_FIELD.test(body) ? 'error' : labelledType(reply)) ??
+      leading.find(isErrorName) ??
       [token, ...(areText ? words : [])].find((one) => ACK_WORD.test(one)) ??
       (place?.inWords === false && reply.call === undefined ? nameAt(reply, place) : undefined)
     const code = /^HTTP\/1\.\d (\d+)/.exec(reply.content ?? '')?.[1]

@@ -16,7 +16,11 @@ export function memberLinksChart({ exchanges, perAgent, durationS }: RunRecord):
   const members = [...new Set([...perAgent.map(({ agent }) => agent), ...ends])]
   const data = links.map(({ from, to, count }) => ({
     name: `${from} → ${to}`,
-    value: [members.indexOf(to), members.indexOf(from), Number((count / durationS).toPrecision(3))] as const,
+    value: [
+      members.indexOf(to),
+      members.indexOf(from),
+      Number((count / durationS).toPrecision(3)),
+    ] as const,
   }))
   const names = members.map(shortNames(members))
   const label = { show: members.length <= LABELLED_MAX, color: color('ink') }

@@ -35,7 +35,7 @@ import { type MemberListener, observerOf, StartedMember } from './started-member
 import { HOST, type Member, type Target, type TargetRequest, targetOf } from './target.ts'
 import { isLoopback, type TargetAddress } from './target-address.ts'
 
-export type SubjectClusterOptions = Pick<TargetRequest, 'basePort' | 'network'> & {
+export type SubjectClusterOptions = Pick<TargetRequest, 'basePort' | 'network' | 'probe'> & {
   readonly nodes: number
   readonly peers?: number | undefined
   readonly updates?: UpdateLoad | undefined
@@ -245,6 +245,7 @@ function clusterSpec(
       skipsStartUp: protocol.probeIntervalMs <= FAST_INTERVAL_MS,
       // Without a decoder, pairing would analyze every packet of a load.
       pairs: options.updates === undefined || program.decoder !== undefined,
+      timedChoice: options.probe ?? program.adapted?.adapter.probe,
       intercept: (packet) => traffic.intercept(packet),
     },
     keepsCycles: true,

@@ -159,6 +159,7 @@ export async function openTargetOrCluster(
     peers,
     basePort: request.basePort,
     network: request.network,
+    probe: request.probe,
     address,
     keyFile,
     isUnderTool,

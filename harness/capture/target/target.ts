@@ -33,6 +33,7 @@ export type TargetRequest = {
   readonly folder?: string
   readonly nodes?: number | undefined
   readonly basePort?: number | undefined
+  readonly probe?: string | undefined
   readonly network?: 'loopback' | 'virtual' | undefined
 }
 

@@ -1,7 +1,7 @@
 /** `swimbench run`: benchmarks a cluster and records the results. */
 
 import { Args } from '@oclif/core'
-import { keepLastCommand } from '../../machine/last-command.ts'
+import { keepLastCommand, nearestRun } from '../../machine/last-command.ts'
 import { withConfigFile } from '../../run/options/config-file.ts'
 import { performRun, runOptions } from '../../run/perform-run.ts'
 import { isBuiltInName } from '../../subjects/registry.ts'
@@ -110,6 +110,9 @@ export default class Run extends LibraryCommand {
       const { keepMeasuredProgram } = await import('../../building/identity/measured-program.ts')
       await keepMeasuredProgram(process.cwd(), subject)
     }
+    const { probe } = mergedInput
+    const last = subject === undefined && probe !== undefined ? await nearestRun('.') : undefined
+    if (last) await keepLastCommand(last.folder, last.command, { ...last.options, probe })
     return result
   }
 }

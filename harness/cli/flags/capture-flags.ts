@@ -172,8 +172,8 @@ export async function requestFrom(
   const note = (text: string): void => void (quiet || process.stderr.write(`${text}\n`))
   const { spec, folder, cluster } = await resolveSubject(argument, values, note)
   if (spec === undefined) return { address: undefined, pid }
-  const table = { nodes: directOptions.nodes, basePort: directOptions.basePort }
-  const placing = readOptions({ ...table, network: localNetwork }, cluster)
+  const { nodes, basePort, probe } = directOptions
+  const placing = readOptions({ nodes, basePort, probe, network: localNetwork }, cluster)
   return { subject: spec, pid, ...(folder && { folder }), ...placing }
 }
 

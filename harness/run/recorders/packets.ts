@@ -127,7 +127,7 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
       message: `no exchange named ${JSON.stringify(probe)} had a reply, so no RTT was measured`,
       advice:
         names.length > 0
-          ? `Give --probe ${listed(names, 'or')}.`
+          ? `Give --probe ${listed(names, 'or')}, or a longer --duration if it is rare.`
           : 'No request had one. Try a longer --duration.',
     })
   }

@@ -86,8 +86,8 @@ for (const [name, sides, untimed, ...expected] of [
   [
     'a flaw in the runs of both sides',
     {
-      base: sideOf('base', flawed('strangers')),
-      candidate: sideOf('candidate', flawed('strangers')),
+      base: sideOf('base', flawed('no-packets')),
+      candidate: sideOf('candidate', flawed('no-packets')),
     },
     undefined,
     'attention',

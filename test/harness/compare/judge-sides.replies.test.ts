@@ -142,6 +142,7 @@ const COMPARISONS = [
   ['untimed errors', table({}, { replies: [{ ...HTTP_500, count: 24 }] }), table(), 'regression', /0 % of the requests of UDP 0x03.*HTTP 500/],
   ['untimed losses', table({}, { replies: [{ ...STATE, count: 18 }], unanswered: 6 }), table(), 'regression', /75.* of UDP 0x03/],
   ['an untimed kind without replies', table({}, ONE_WAY), table(), 'regression', /0 % of the requests of UDP 0x03/],
+  ['a rare untimed kind without replies', table({}, { ...ONE_WAY, count: 4, perSecond: 2 }), table(), 'regression', /0 % of the requests of UDP 0x03/],
   ['another untimed type of reply', table({}, { replies: [numbered(9)] }), table(), 'not-measured', /0x04.*0x09/],
   ['a lost echo', table({ isEchoed: false }), table(), 'not-measured', /echo/],
   ['a tenth of the probes', table({ count: 12, perSecond: 6 }), table(), 'not-measured', /6.00 probes a second/],
@@ -160,6 +161,7 @@ for (const [name, candidate, base, expected, says] of COMPARISONS)
     assert.match(sentence, says)
   })
 
+const RARE = table({}, { ...ONE_WAY, count: 4, perSecond: 2 })
 const QUIET = {
   warnings: [{ code: 'members-not-probing', message: 'a never probed', advice: 'x' }],
 }
@@ -169,7 +171,7 @@ const NOTES = [
   ['a new kind', table(), table({}, null), /also sends UDP 0x03/],
   ['a kind that is gone', table({}, null), table(), /no longer sends UDP 0x03/],
   ['a renamed kind', table({}, { name: 'UDP 0x07' }), table(), /UDP 0x07 in place of UDP 0x03/],
-  ['a kind that is too rare to pair', table({}, { ...ONE_WAY, count: 2, perSecond: 1 }), table(), /1.00 times a second instead of 12.0/],
+  ['a kind that is too rare to pair', { ...RARE, exchanges: [...RARE.exchanges, { ...RARE.exchanges[1], name: 'UDP 0x04', requestBytes: 9 }] }, table(), /0x03 2.00 times a second, .* 12.0 times/],
   ['errors on both sides', {}, table({}, { replies: [{ ...HTTP_500, count: 24 }] }), /both sides, UDP 0x03 gets errors .HTTP 500/],
   ['a star on both sides', {}, table(STAR, STAR), /both sides, 3 of 4 members talk only to/],
   ['a probe of our choice', {}, { warnings: [{ code: 'timed-request', message: 'xChoice', advice: null }] }, /xChoice/],

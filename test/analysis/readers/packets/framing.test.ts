@@ -151,7 +151,9 @@ test('a reset stream is an error, and so is a gRPC reply without its status', as
   )
   // A response of gRPC, and trailers that refer to a field from before the capture.
   const type = Buffer.from('application/grpc').toString('hex')
-  const late = segmentOf(Buffer.from(`000013010400000001885f10${type}000000000000000001000001010500000001c0`, 'hex'))
+  const late = segmentOf(
+    Buffer.from(`000013010400000001885f10${type}000000000000000001000001010500000001c0`, 'hex'),
+  )
   assert.equal(framingOf(late).read(late, 0).at(-1).status, '')
 })
 

@@ -117,6 +117,32 @@ test('HTTP calls are named by their path without ids, and their replies by statu
   assert.doesNotMatch(JSON.stringify(exchanges), /sword/)
 })
 
+test('neither a member’s state nor a password passes for a type', () => {
+  const namesOf = (request: string, reply: string) => {
+    const [{ name, replies }] = observe(
+      (tick) => [
+        [0, 'out', request.replace('#', String(tick))],
+        [1, 'back', reply.replace('#', String(tick))],
+      ],
+      { ticks: 10 },
+    ).exchanges
+    return `${name}: ${replies[0].name}`
+  }
+  const typed = '{"auth_type":"bearer","type":"ping","seq":#}'
+  assert.deepEqual(
+    [
+      namesOf('swordfish ping #', 'ack #'),
+      namesOf(
+        typed,
+        '{"type":"ack","seq":#,"failure":6,"peers":[{"status":"failed"}],"error":null}',
+      ),
+      namesOf(typed, '{"type":"ack","seq":#,"error":"full"}'),
+      namesOf(typed, '{"seq":#,"status":"error"}'),
+    ],
+    ['UDP 16 B: ack', 'UDP ping: ack', 'UDP ping: error', 'UDP ping: error'],
+  )
+})
+
 test('an echo is seen in a body too, and so is its absence', () => {
   const isEchoed = (echoOf) =>
     observe(
