@@ -209,7 +209,6 @@ export const otherRequests = z.object({
   p50: seconds,
   tail: tail.exactOptional(),
 })
-export type OtherRequests = z.infer<typeof otherRequests>
 
 /** Answered requests that are neither in `rtt` nor in `otherRequests`, such as rare ones. `max` is their longest RTT. */
 export const leftoverRequests = z.object({ count, max: seconds })

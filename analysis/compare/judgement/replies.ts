@@ -8,6 +8,7 @@ import { isBroken } from '../../judgement/findings/share-row.ts'
 import { topologyText } from '../../metrics/detection/member-links.ts'
 import { usualKinds } from '../../metrics/inference/match-kinds.ts'
 import { errorsIn } from '../../metrics/latency/request-counts.ts'
+import { when } from '../../metrics/record-warnings.ts'
 import type { Row, SideFinding } from '../../records/comparison.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { PairedRuns } from '../tail/slow-shares.ts'
@@ -71,20 +72,11 @@ function notesOn(runs: PairedRuns): SideFinding[] {
   const habits = usualOn(runs.base).filter((one) => usualOn(runs.candidate).includes(one))
   const changes = changedKinds(runs)
   const [choice] = runs.base.flatMap((run) => findingOf(run, 'timed-request') ?? [])
-  const notes: (SideFinding | false | undefined)[] = [
-    choice && { code: 'probe-chosen', message: choice.message, advice: null },
-    habits.length > 0 && {
-      code: 'shared-habit',
-      message: `on both sides, ${habits.join('; ')}`,
-      advice: null,
-    },
-    changes.length > 0 && {
-      code: 'exchanges-changed',
-      message: `the candidate ${listed(changes)}`,
-      advice: null,
-    },
+  return [
+    ...when(choice !== undefined, 'probe-chosen', choice?.message ?? '', null),
+    ...when(habits.length > 0, 'shared-habit', `on both sides, ${habits.join('; ')}`, null),
+    ...when(changes.length > 0, 'exchanges-changed', `the candidate ${listed(changes)}`, null),
   ]
-  return notes.flatMap((one) => one || [])
 }
 
 function habitsOf(run: RunRecord): string[] {

@@ -42,9 +42,7 @@ export function heldRows(runs: Runs): Row[] {
       (isAbout(one.requestBytes ?? 0, kind.requestBytes ?? 0) &&
         isAbout(60 * one.perSecond, 60 * kind.perSecond))
     const kinds = onEachSide(sides, (side) =>
-      presentOf(side)
-        .filter(isSame)
-        .filter((one) => !mayHaveReplies(one, runs)),
+      presentOf(side).filter((one) => isSame(one) && !mayHaveReplies(one, runs)),
     )
     return untimedReplyRow(kinds, `exchanges.${at}.answered`, kind.name) ?? []
   })
@@ -73,13 +71,9 @@ function isDisturbed({ base }: Runs): boolean {
   )
 }
 
-/** Two implementations, or two probe intervals that the user has set, have different tables on purpose. */
-function isOneProtocol(runs: Runs): boolean {
-  const { base, candidate } = onEachSide(
-    runs,
-    ([run]) => `${run?.implementation.name} ${run?.implementation.settings['probeIntervalS']}`,
-  )
-  return base === candidate
+/** Two implementations have different tables on purpose. */
+function isOneProtocol({ base, candidate }: Runs): boolean {
+  return base[0]?.implementation.name === candidate[0]?.implementation.name
 }
 
 /** For each exchange of the run of `side` that has the most requests with replies. Runs may differ in length, so rates are matched. */

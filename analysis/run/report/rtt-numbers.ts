@@ -6,7 +6,6 @@ import {
   formatCount,
   formatDuration,
   formatInterval,
-  formatPercent,
   plural,
 } from '../../formatting/format.ts'
 import { findingOf } from '../../judgement/findings/assess-run.ts'
@@ -18,16 +17,14 @@ import {
   probeIntervalFor,
   roughPercentile,
 } from '../../metrics/latency/missing-percentile.ts'
-import { countOf, errorsIn, replyName, requestsIn } from '../../metrics/latency/request-counts.ts'
+import { requestsIn } from '../../metrics/latency/request-counts.ts'
 import { type TimedNouns, timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import { PERCENTILE_LABELS, type PercentileName } from '../../metrics/latency/summarize-latency.ts'
 import { rttSourceOf } from '../../metrics/measurement-methods.ts'
-import type { OtherRequests, RttSource } from '../../records/round-trip.ts'
+import type { RttSource } from '../../records/round-trip.ts'
 import type { Distribution, RunRecord } from '../../records/run-record.ts'
 
 const HEADLINE_PERCENTILES = ['p50', 'p95', 'p99'] as const
-/** With fewer samples, the p95 is the maximum. */
-const P95_SAMPLES_MIN = 20
 const SOURCES: Readonly<Record<RttSource, string>> = {
   events: 'timed and reported by the members',
   log: "timed by the members; the adapter's patterns.rtt",
@@ -66,7 +63,6 @@ export function rttNumbers(record: RunRecord): HeadlineNumber[] {
     minor(numberOf('RTT max', formatDuration(rtt.max))),
     minor(numberOf('Jitter', formatDuration(rtt.jitter), 'standard deviation of RTT')),
     ...timedNumbers(record),
-    ...(record.exchanges ? [] : [...otherKindNumbers(record), ...outcomeNumbers(record)]),
     ...packetRttNumbers(record).map(minor),
     ...sourceNumbers(record),
   ]
@@ -95,55 +91,16 @@ function unknownRtt({
 
 /** Says which requests an inferred RTT is of. */
 function timedNumbers(record: RunRecord): HeadlineNumber[] {
-  const { rtt, requestKinds: kinds, recognizedFormat } = record
-  if (kinds === undefined) return []
+  const { rtt, requestKinds: kinds, recognizedFormat, leftoverRequests: rare } = record
+  // A record of 0.10.0 has only this about its rare kinds.
+  if (kinds === undefined)
+    return rare
+      ? [numberOf('Other RTT max', formatDuration(rare.max), plural(rare.count, 'further request'))]
+      : []
   const count = formatCount(rtt?.count ?? 0)
   return recognizedFormat
     ? [numberOf('Probes timed', count, `recognized as ${recognizedFormat}`)]
     : [numberOf('Requests timed', count, `of ${kindName(kinds, 0)}`)]
-}
-
-/** The requests that got no reply or an error, in a record without a table of exchanges. */
-function outcomeNumbers({ outcomes }: RunRecord): HeadlineNumber[] {
-  if (outcomes === undefined) return []
-  const errors = errorsIn(outcomes)
-  const all = requestsIn(outcomes)
-  const rowOf = (label: string, count: number, note = ''): HeadlineNumber[] =>
-    count === 0
-      ? []
-      : [
-          numberOf(
-            label,
-            formatPercent(count / all),
-            `${formatCount(count)} of ${plural(all, 'request')}${note}`,
-          ),
-        ]
-  return [
-    ...rowOf('No reply', outcomes.unanswered),
-    ...rowOf('Errors', countOf(errors), `; ${[...new Set(errors.map(replyName))].join(', ')}`),
-    ...rowOf('Reply unknown', outcomes.unread),
-  ]
-}
-
-/** In a record without a table of exchanges. */
-function otherKindNumbers({ otherRequests = [], leftoverRequests }: RunRecord): HeadlineNumber[] {
-  const kinds = otherRequests.map((kind) => otherKindNumber(kind, `${kind.requestBytes} B`))
-  if (leftoverRequests === undefined) return kinds
-  const { count, max } = leftoverRequests
-  return [
-    ...kinds,
-    numberOf('Other RTT max', formatDuration(max), plural(count, 'further request')),
-  ]
-}
-
-function otherKindNumber({ count, p50, tail }: OtherRequests, name: string): HeadlineNumber {
-  const slow = count >= P95_SAMPLES_MIN ? 'p95' : 'max'
-  const tailNote = tail && count > 1 ? `; ${slow} ${formatDuration(tail[slow])}` : ''
-  return numberOf(
-    'Other RTT p50',
-    formatDuration(p50),
-    `${plural(count, 'request')} of ${name}${tailNote}`,
-  )
 }
 
 /** Our own measurement, beside the RTT that the members log. */

@@ -15,18 +15,14 @@ import {
   unpairedIn,
 } from '../../../analysis/metrics/inference/inferred-cycle.ts'
 import { withKnownProbes } from '../../../analysis/metrics/inference/known-probes.ts'
-import { isNamedProbe } from '../../../analysis/metrics/inference/message-names.ts'
+import { isNamedProbe, isTypedAsProbe } from '../../../analysis/metrics/inference/message-names.ts'
+import type { NamedKind } from '../../../analysis/metrics/inference/named-kinds.ts'
 import { outcomesWithoutPairs } from '../../../analysis/metrics/inference/outcomes.ts'
 import { firstByteOf } from '../../../analysis/metrics/inference/pair-messages.ts'
 import { doubtAbout, type ProbeDoubt } from '../../../analysis/metrics/inference/probe-doubts.ts'
 import { rareRequests } from '../../../analysis/metrics/inference/rare-requests.ts'
 import { conversationsIn } from '../../../analysis/metrics/inference/request-kinds.ts'
-import {
-  kindNamed,
-  timesKind,
-  timing,
-  withTimedKind,
-} from '../../../analysis/metrics/inference/timed-kind.ts'
+import { kindLike, kindNamed, timing } from '../../../analysis/metrics/inference/timed-kind.ts'
 import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'
 import {
   type Exchange,
@@ -230,27 +226,36 @@ export class CycleInference {
   #inferBothTransports(nowNs: number, memberAt: MemberAt): [Analysis, ...Analysis[]] {
     const udp = this.#infer('udp', nowNs, memberAt)
     const tcp = this.#infer('tcp', nowNs, memberAt)
-    const pingsOverTcp = hasPings(tcp.transfers) && !hasPings(udp.transfers)
-    const choice = this.#choice
-    if (typeof choice === 'string') return this.#withProbe(choice, udp, tcp)
-    const isChosen = choice?.transport === 'tcp' && timesKind(tcp.inference, choice)
-    const isOverTcp =
-      isChosen || pingsOverTcp || ('withheld' in udp.inference && this.#log.transport === 'tcp')
-    return isOverTcp ? [tcp, udp] : [udp, withConversations(tcp)]
-  }
-
-  /** No other kind is timed in place of the one that the user has named. */
-  #withProbe(probe: string, udp: Analysis, tcp: Analysis): [Analysis, ...Analysis[]] {
     const beside = withConversations(tcp)
     for (const [one, other] of [
       [udp, beside],
       [tcp, udp],
       [beside, udp],
     ] as const) {
-      const kind = kindNamed(probe, one.transport, this.#table.kindsIn(one))
+      const kind = this.#chosenIn(one)
       if (kind) return [{ ...one, inference: timing(kind, one.inference) }, other]
     }
-    return [{ ...udp, transfers: [], inference: { withheld: NO_SUCH_PROBE } }, udp, beside]
+    // No other kind is timed in place of the one that the user has named.
+    if (typeof this.#choice === 'string')
+      return [{ ...udp, transfers: [], inference: { withheld: NO_SUCH_PROBE } }, udp, beside]
+    const pingsOverTcp = hasPings(tcp.transfers) && !hasPings(udp.transfers)
+    const isOverTcp = pingsOverTcp || ('withheld' in udp.inference && this.#log.transport === 'tcp')
+    return isOverTcp ? [tcp, udp] : [udp, beside]
+  }
+
+  /** An earlier run's choice gives way to requests that call themselves probes. */
+  #chosenIn(analysis: Analysis): NamedKind | undefined {
+    const { transport, inference, transfers } = analysis
+    const choice = this.#choice
+    if (typeof choice === 'string')
+      return kindNamed(choice, transport, this.#table.kindsIn(analysis))
+    const [timed = []] = kindsOf(inference)
+    const isNamed = timed.some(({ request, reply }) =>
+      isTypedAsProbe(request.content, reply.content),
+    )
+    if (choice?.transport !== transport || isNamed) return undefined
+    const warm = transfers.filter(({ sentNs }) => sentNs >= this.#firstNs)
+    return kindLike(choice, this.#table.kindsIn(analysis), warm)
   }
 
   #inferBesideDecoded(nowNs: number, memberAt: MemberAt): [Analysis, Analysis] {
@@ -269,13 +274,9 @@ export class CycleInference {
     const inParts = divided && this.#inferKinds({ ...messages, transfers: divided }, nowNs)
     if (inParts && echoedCount(inParts) >= Math.max(1, echoedCount(analysis) / 2))
       analysis = inParts
-    const choice = this.#choice
     const warm = analysis.transfers.filter(({ sentNs }) => sentNs >= this.#firstNs)
-    let { inference } = analysis
-    if (typeof choice === 'object' && choice.transport === transport)
-      inference = withTimedKind(inference, warm, choice, this.#table.kindsIn(analysis))
-    const rare = 'withheld' in inference ? rareRequests(warm) : []
-    return { ...analysis, inference: rare.length > 0 ? answeredOnly(rare) : inference }
+    const rare = 'withheld' in analysis.inference ? rareRequests(warm) : []
+    return rare.length > 0 ? { ...analysis, inference: answeredOnly(rare) } : analysis
   }
 
   #inferKinds(messages: Omit<Analysis, 'inference'>, nowNs: number): Analysis {

@@ -106,7 +106,7 @@ test('the summary names the remedy only for an RTT that is withheld', () => {
   )
 })
 
-test('without a table of exchanges, each kind of request has a row, and one line says what the RTT omits', () => {
+test('the timed kind of request is named, and one line says what the RTT omits', () => {
   const kind = {
     transport: 'udp',
     requestBytes: 32,
@@ -116,7 +116,6 @@ test('without a table of exchanges, each kind of request has a row, and one line
   }
   const record = shownRun({
     requestKinds: [kind, { ...kind, requestBytes: 90 }],
-    otherRequests: [{ ...kind, requestBytes: 90 }],
     measuredUnder: { ...shownRun().measuredUnder, rttSource: 'inferred' },
   })
   const numbers = rttNumbers({ ...record, implementation: { name: 'mine', settings: {} } })
@@ -124,10 +123,7 @@ test('without a table of exchanges, each kind of request has a row, and one line
     numbers
       .filter(({ note }) => /\d B/.test(note))
       .map(({ value, note }) => `${value} ${note}`.match(/(?<!\w)[\d.]+/g).map(Number)),
-    [
-      [record.rtt.count, 32],
-      [290, 82, 90, 400],
-    ],
+    [[record.rtt.count, 32]],
   )
   const lines = numbers.flatMap(({ inSummary = [] }) => inSummary)
   assert.match(lines.join('\n'), /^.*without .* wake-up.*$/)

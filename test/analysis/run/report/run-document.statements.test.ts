@@ -26,6 +26,32 @@ function rttsUpTo(count: number): NonNullable<RunRecord['rtt']> {
   return { ...figuresOf(builder.build()).rtt, segments: null }
 }
 
+function linksOf(...ends: number[][]) {
+  const members = BASE.perAgent.map(({ agent }) => agent)
+  return ends.map(([from, to]) => ({
+    from: members[from],
+    to: members[to],
+    count: 120 / ends.length,
+  }))
+}
+
+const IN_STAR = { count: 120, unanswered: 0, unread: 0, links: linksOf([1, 0], [2, 0], [3, 0]) }
+const EXCHANGES = [
+  {
+    ...{
+      ...IN_STAR,
+      name: 'POST /gossip',
+      perSecond: 12,
+      answeredShare: 0.75,
+      rtt: { p50: 0.0202 },
+    },
+    replies: [
+      { name: '200', count: 90 },
+      { status: 'HTTP 404', count: 30 },
+    ],
+  },
+  { ...IN_STAR, name: 'UDP 0x05', perSecond: 3, replies: [], isOneWay: true },
+]
 const SLOW = { agent: A, target: B, atS: 1, outcome: 'acked', traceId: null, spans: [] } as const
 const WAITED = { kind: 'cpu-wait', member: null, delayS: 0.01, evidence: '' } as const
 const STAGES = { firstSuspectS: 1, firstDeadS: 3, allDeadS: 4, survivors: 3, detectedBy: 3 }
@@ -230,13 +256,28 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
     adds: [['Other RTT max', 'the longest RTT of the requests that are in no kind', /^50\.5 ms/]],
   },
   {
-    changes: { rtt: rttsUpTo(1000), otherRequests: [{ requestBytes: 90, count: 60, p50: 0.0202 }] },
+    changes: { exchanges: EXCHANGES },
     adds: [
+      ['Exchanges: exchange', 'the name of each kind', /^POST \/gossip,UDP 0x05$/],
+      ['Exchanges: per second', 'the rate of all members together', /^12\.0,3\.00$/],
+      ['Exchanges: answered', 'the share with a reply that is no error', /^75\.0 %,–$/],
+      ['Exchanges: RTT p50', 'the median of that kind', /^20\.2 ms,–$/],
       [
-        'Other RTT p50',
-        'the median of another kind of request that could be the probe',
-        /^20\.2 ms/,
+        'Exchanges: replies',
+        'the share of each type',
+        /^200 \(75\.0 %\), HTTP 404 \(25\.0 %\),one-way$/,
       ],
+      [
+        'N of N members talk only to the seed, so they form a star.',
+        'read from the links',
+        /3 of 4 members/,
+      ],
+    ],
+  },
+  {
+    changes: { exchanges: [{ ...EXCHANGES[1], links: linksOf([0, 1], [2, 3]) }] },
+    adds: [
+      ['Only N of N pairs of members talk to each other.', 'read from the links', /2 of 6 pairs/],
     ],
   },
   {
@@ -293,6 +334,10 @@ function shownValue(changes: object, label: string): string {
     return rowsIn(document, TYPICAL)
       .map((row) => row[[TYPICAL, 'time', 'share'].indexOf(name)])
       .join()
+  if (table === 'Exchanges')
+    return rowsIn(document, table)
+      .map((row) => row[['exchange', 'per second', 'answered', 'RTT p50', 'replies'].indexOf(name)])
+      .join()
   const column = ['at rest', 'rollout', 'peak'].indexOf(label.split(': ')[1] ?? '')
   if (column >= 0) return rowsIn(document, 'Cost of a member')[0]?.[column + 1] ?? ''
   return label.endsWith('.') ? saidIn(document) : numberIn(document, label)
@@ -308,6 +353,21 @@ test('the summary has these statements and no others', () => {
 
 test('a healthy run without figures has only its verdict', () => {
   assert.deepEqual(stated({}), HEALTHY)
+})
+
+test('one exchange between all members, or between a few by chance, is not in the summary', () => {
+  const mesh = linksOf([0, 1], [0, 2], [0, 3], [1, 2], [1, 3], [2, 3])
+  const few = { count: 9, links: IN_STAR.links.map((one) => ({ ...one, count: 3 })) }
+  for (const some of [{ links: mesh }, few])
+    assert.deepEqual(stated({ exchanges: [{ ...EXCHANGES[1], ...some }] }), HEALTHY)
+})
+
+test('a record without a table lists its other kinds of request', () => {
+  const changes = {
+    rtt: rttsUpTo(1000),
+    otherRequests: [{ requestBytes: 90, count: 60, p50: 0.0202 }],
+  }
+  assert.deepEqual(rowsIn(documentOf(changes), 'Exchanges')[1], ['90 B', '20.2 ms'])
 })
 
 test('a suspicion and a timeout each silence their clause of that verdict', () => {

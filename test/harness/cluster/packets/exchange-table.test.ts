@@ -1,6 +1,7 @@
 /** The table of exchanges of scripted traffic, whose counts are known. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { rememberSecrets } from '../../../../harness/machine/credentials.ts'
 import { noise, observe, type Script, type Step, typed } from '../../../support/scripted-traffic.ts'
 
 /** A probe, a sync, the sync's reply and gossip. */
@@ -141,6 +142,15 @@ test('neither a member’s state nor a password passes for a type', () => {
     ],
     ['UDP 16 B: ack', 'UDP ping: ack', 'UDP ping: error', 'UDP ping: error'],
   )
+})
+
+test('a credential of the command is masked in a name', () => {
+  rememberSecrets('./member --token=hunterhunter')
+  const calls: Script = () => [
+    [0, 'out', http('POST /hunterhunter/ping HTTP/1.1', '')],
+    [1, 'back', http('HTTP/1.1 200 OK', '')],
+  ]
+  assert.equal(observe(calls, { protocol: 'tcp', ticks: 4 }).exchanges[0].name, 'POST /***/ping')
 })
 
 test('an echo is seen in a body too, and so is its absence', () => {
