@@ -15,7 +15,7 @@ import { type NamedKind, namedKinds } from '../../../analysis/metrics/inference/
 import { type Span, timedRequests } from '../../../analysis/metrics/inference/outcomes.ts'
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import type { Exchange } from '../../../analysis/records/round-trip.ts'
-import { maskSecrets } from '../../machine/credentials.ts'
+import { maskRemembered } from '../../machine/credentials.ts'
 
 /** What was inferred from the messages of one transport. */
 export type Analysis = {
@@ -44,7 +44,7 @@ export class ExchangeTable {
     this.#exchanges ??= exchangesIn(this.#talliesUntil(toNs), (toNs - fromNs) / 1e9)
     // A path or a type may be one of the user's credentials.
     const masked = <Named extends { name?: string }>(one: Named): Named =>
-      one.name ? { ...one, name: maskSecrets(one.name) } : one
+      one.name ? { ...one, name: maskRemembered(one.name) } : one
     return this.#exchanges.map((one) => ({ ...masked(one), replies: one.replies.map(masked) }))
   }
 
