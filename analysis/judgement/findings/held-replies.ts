@@ -47,8 +47,11 @@ export function untimedReplyRow(
   id: string,
   name: string,
 ): Row | undefined {
+  // In a few runs, the replies of a rare kind may merely not have been paired.
+  const isIgnored =
+    kinds.candidate.filter((one) => one.isOneWay).length >= 0.75 * kinds.candidate.length
   const outcomesOf = (one: Exchange): Outcomes | [] => {
-    if (one.isOneWay) return { replies: [], unanswered: one.count, unread: 0 }
+    if (one.isOneWay && isIgnored) return { replies: [], unanswered: one.count, unread: 0 }
     return one.rtt || one.unanswered > 0 ? { ...one, unread: 0 } : []
   }
   const [base, candidate] = [kinds.base.flatMap(outcomesOf), kinds.candidate.flatMap(outcomesOf)]

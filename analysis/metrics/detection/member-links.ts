@@ -7,7 +7,7 @@ import { countOf, summed } from '../latency/request-counts.ts'
 
 /** With more messages whose end is unknown, a silent link says nothing. */
 const UNKNOWN_SHARE_MAX = 0.05
-/** With so many messages on its link, or on an average one, random targets leave none silent by chance. */
+/** With so many messages on an average link, random targets leave none silent by chance. */
 const MESSAGES_MIN = 12
 
 export function summedLinks(links: readonly Link[]): Link[] {
@@ -28,13 +28,14 @@ export function linksIn(
 /** The members that talk to only one other, which is the same for all of them. Undefined unless there are several. */
 export function starIn({ exchanges }: RunRecord): { hub: string; leaves: number } | undefined {
   const links = linksIn(exchanges).flatMap((one) => [one, { ...one, from: one.to, to: one.from }])
-  const hubs = [...Map.groupBy(links, ({ from }) => from).values()].flatMap((own) => {
-    const [hub, other] = new Set(own.map(({ to }) => to))
-    return other === undefined && countOf(own) >= MESSAGES_MIN ? (hub ?? []) : []
-  })
-  const [hub] = hubs
-  const isStar = hub !== undefined && hubs.length > 1 && hubs.every((one) => one === hub)
-  return isStar ? { hub, leaves: hubs.length } : undefined
+  const leaves = [...Map.groupBy(links, ({ from }) => from).values()].filter(
+    (own) => new Set(own.map(({ to }) => to)).size === 1,
+  )
+  const [hub, other] = new Set(leaves.flat().map(({ to }) => to))
+  const isProven = leaves.length > 1 && countOf(leaves.flat()) >= 2 * MESSAGES_MIN
+  return hub !== undefined && other === undefined && isProven
+    ? { hub, leaves: leaves.length }
+    : undefined
 }
 
 /** Undefined if all members talk to each other, if the messages are too few to tell, or if a fault may be the cause. */

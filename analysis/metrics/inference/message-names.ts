@@ -6,9 +6,9 @@ import type { Message } from './pair-messages.ts'
 const NAMED_SHARE_MIN = 0.9
 /** A short run may have too few pings to pair. They still show that the other requests are not the probes. */
 const NAMED_COUNT_MIN = 3
-/** These match a name in any case style, as in `PING`, `sc/ping` or `PingMessage`, but not `mapping` or `last_ping`. */
+/** These match a name in any case style, as in `PING`, `sc/ping` or `PingMessage`, but not `mapping` or `last_ping`. The byte after `PingMessage` may be a counter. */
 const PROBE_NAME =
-  /(?<![Ll]ast.?)(?:(?<![A-Za-z])(?:ping|probe)|Ping|Probe|(?<![A-Z])(?:PING|PROBE))(?:_?(?:[Mm]essage|[Mm]sg|[Rr]equest))?(?![A-Za-z_])/
+  /(?<![Ll]ast.?)(?:(?<![A-Za-z])(?:ping|probe)|Ping|Probe|(?<![A-Z])(?:PING|PROBE))(?:_?(?:[Mm]essage|[Mm]sg|[Rr]equest)[A-Za-z_]?)?(?![A-Za-z_])/
 const ACK_NAME = /(?:(?<![A-Za-z])(?:ack|pong)|Ack|Pong|(?<![A-Z])(?:ACK|PONG))(?![a-z])/
 /** What follows the name of a field that has a plain value. */
 const PLAIN_VALUE = /^(?:": ?[^ {]|=)/

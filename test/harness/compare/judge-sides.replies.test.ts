@@ -188,6 +188,12 @@ for (const [name, candidate, base, says] of NOTES)
     assert.match(notes.map(({ message }) => message).join(), says)
   })
 
+test('a rare kind that a few runs fail to pair has lost no replies', () => {
+  const sideOf = (unpaired) => times(BLOCKS, (at) => run(at < unpaired ? RARE : table()))
+  const rows = heldRows({ base: sideOf(0), candidate: sideOf(3) })
+  assert.deepEqual(new Set(rows.map(({ verdict }) => verdict)), new Set(['equivalent']))
+})
+
 test('another type of reply is a finding, which a bisection also reports', () => {
   const runs = {
     base: times(BLOCKS, () => run()),

@@ -54,6 +54,10 @@ test('a ping stays one when the counter after its name is a letter', () => {
   ]
   const { timed, kinds } = observe(counted)
   assert.deepEqual([timed, kinds.length], [[120, 1], 1])
+  assert.equal(
+    observe((tick, member) => counted(20 + tick, member), { ticks: 20 }).doubt,
+    undefined,
+  )
 })
 
 test('eight rare probes have an RTT, and the advice gives enough for a ✓', () => {
