@@ -1,7 +1,7 @@
 /** Infers probe cycles from messages whose kinds can be told apart, by their content or their size. */
 
 import { mean, quantile } from 'simple-statistics'
-import { gapsOf, timerTicks } from './background-requests.ts'
+import { followsTimer, gapsOf, timerTicks } from './background-requests.ts'
 import {
   chooseProbe,
   hasNamedProbes,
@@ -22,7 +22,13 @@ import {
   type Vantage,
 } from './inferred-cycle.ts'
 import { pairLookalikes, type Schedule } from './lookalike-replies.ts'
-import { contradictsNames, isNamedProbe, namedAmong, passesOverPings } from './message-names.ts'
+import {
+  contradictsNames,
+  isNamedProbe,
+  namedAmong,
+  namedSides,
+  passesOverPings,
+} from './message-names.ts'
 import { BY_ECHO_ALONE, BY_LINK, BY_PROBER, type Exchange } from './pair-kinds.ts'
 import { arrivalOf, isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
 import { onTimer, probeTimer } from './probe-timer.ts'
@@ -37,6 +43,8 @@ export type KindInference = {
 
 /** If fewer of the answered requests keep to a timer, members do not send one probe per period. */
 const ON_TIMER_SHARE_MIN = 0.8
+/** As a share of the time between a member's requests. Two timers are seldom this close by chance. */
+const PROMPT_SHARE_MAX = 1 / 30
 const WINDOW_NS_MIN = 2e6
 /** A reply that its echo proves is a sample even after a short period, as on a busy machine. */
 const LATE_NS_MIN = 1e9
@@ -69,6 +77,7 @@ export function cyclesByKind(
   if (proven.length === 0) return result({ withheld: UNPROVEN })
 
   const kinds = chooseProbe(proven, traffic, vantage.reportedNs)
+  if (traffic.bySender.size === 2 && kinds.some(mayBeInStep)) return result({ withheld: UNPROVEN })
   const isNamed = kinds.some(hasNamedProbes)
   const requests = isNamed ? namedAmong(requestsOf(kinds)) : requestsOf(kinds)
   const timed = new Set(requests)
@@ -85,6 +94,22 @@ export function cyclesByKind(
     roundTripsOf(requestsOf(kinds).filter((one) => !timed.has(one))),
   ].filter(({ length }) => length > 0)
   return result({ ...inference, areRepliesAssumed: lacksEcho, otherKinds })
+}
+
+/**
+ * The timers and counters of two members keep their distance, so their periodic messages look like requests and slow replies.
+ * Names and HTTP calls rule that out. So does an echo, if both members get it, or if only the requests follow a timer.
+ */
+function mayBeInStep({ requests, pairs, evidence, delayNs }: Exchange): boolean {
+  if (namedSides(pairs) === 2 || requests[0]?.transfer.call !== undefined) return false
+  const replies = pairs.map(({ reply }) => reply).sort((a, b) => a.sentNs - b.sentNs)
+  const isMutual = replies.some(({ to }) => to !== replies[0]?.to)
+  const writes = requests.filter(({ sentNs }, at) => sentNs !== requests[at - 1]?.sentNs)
+  // The few pairs that chance makes follow no timer either.
+  const areOffTimer =
+    followsTimer(writes) && !followsTimer(replies) && pairs.length > requests.length / 2
+  if (evidence === 'echo' && (isMutual || areOffTimer)) return false
+  return delayNs > PROMPT_SHARE_MAX * mean([0, ...gapsOf(writes)])
 }
 
 function pairsOf({ pairs }: Exchange): RoundTrip[] {

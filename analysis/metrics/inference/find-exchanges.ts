@@ -81,18 +81,15 @@ export function findExchanges(
     const preceded = exchanges.filter((one) => rivals.some((rival) => echoesSooner(rival, one)))
     return { typeOf, exchanges, contested: new Set([...contested, ...preceded]) }
   }
-  const trialsOf = (typeOf: Field): Trial[] =>
-    routings
-      .map((routing) => ({ routing, ...exchangesIn(latest, typeOf, routing) }))
-      .filter(({ exchanges }) => exchanges.length > 0)
+  const types = typeFields(traffic.messages, fields)
+  // If only one of two members probes, the type passes for an address, but a name still shows the requests.
+  if (traffic.bySender.size === 2) types.push((one) => Number(isNamedProbe(one)))
   const trials: Trial[] = []
-  for (const typeOf of typeFields(traffic.messages, fields)) {
-    trials.push(...trialsOf(typeOf))
+  for (const typeOf of types) {
+    const tried = routings.map((routing) => ({ routing, ...exchangesIn(latest, typeOf, routing) }))
+    trials.push(...tried.filter(({ exchanges }) => exchanges.length > 0))
     if (trials.some((trial) => isConclusive(trial, latest.length))) break
   }
-  // If only one of two members probes, the type passes for an address, but a name still shows the requests.
-  if (trials.length === 0 && traffic.bySender.size === 2)
-    trials.push(...trialsOf((one) => Number(isNamedProbe(one))))
   const [best] = CRITERIA.reduce(withHighest, trials)
   if (best === undefined || latest.length === traffic.messages.length) return best
   const whole = exchangesIn(traffic.messages, best.typeOf, best.routing)
@@ -161,7 +158,7 @@ function withoutRivals(candidates: readonly Exchange[]): Omit<Exchanges, 'typeOf
   const thirds = candidates.filter((one) => follows(openings[0] ? openings : candidates, one))
   // If members count in step, a third message also seems to echo a request of its recipient.
   const endsInThird = ({ replies, pairs }: Exchange): boolean =>
-    thirds.some((one) => one.replies === replies && one.pairs.length > pairs.length)
+    thirds.some((one) => one.replies === replies && one.pairs.length >= pairs.length)
   const ranked = candidates
     .filter((one) => !(thirds.includes(one) || endsInThird(one)) || namedSides(one.pairs) === 2)
     .map((exchange) => ({

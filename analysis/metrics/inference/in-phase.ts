@@ -45,7 +45,6 @@ export function areTimersInPhase(
   answered: readonly Message[],
   context: Context,
 ): boolean {
-  if (!context.isOnTimer && !haveDistinctReplySizes(answered) && areLopsided(answered)) return true
   const oneSided = oneSidedRequests(answered, context)
   if (isSmallShare(oneSided, answered)) return lookLikeHeartbeats(traffic, answered, context)
   // Some members reply but are never replied to. Either they answer probes without sending any, or their heartbeat
@@ -63,20 +62,6 @@ export function areTimersInPhase(
     lookLikeHeartbeats(traffic, mutual, context) ||
     lookLikeHeartbeats(traffic, answered, context)
   )
-}
-
-/**
- * Whether some member asks a peer far more often than that peer asks it, although both ask. The surplus is then gossip
- * that the peer's timer happens to follow.
- */
-function areLopsided(answered: readonly Message[]): boolean {
-  const byLink = Map.groupBy(answered, ({ from, to }) => `${from} ${to}`)
-  const surplus = answered.filter(({ from, to }) => {
-    const forth = byLink.get(`${from} ${to}`)?.length ?? 0
-    const back = byLink.get(`${to} ${from}`)?.length ?? 0
-    return back > 0 && forth - back > 3 * Math.sqrt(forth + back)
-  })
-  return !isSmallShare(new Set(surplus), answered)
 }
 
 function isSmallShare(subset: ReadonlySet<Message>, answered: readonly Message[]): boolean {

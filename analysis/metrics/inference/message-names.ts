@@ -47,7 +47,7 @@ export function isNamedProbe({ transfer }: Pick<Message, 'transfer'>): boolean {
 
 /**
  * The requests that call themselves probes. A binary counter just after the name can be a letter, and so hide it. Such a request still
- * has the name in its usual place, and the usual size. A member that never uses the name keeps all its requests.
+ * has the name in its usual place, and the usual size. A member that gets replies without the name keeps all its requests.
  */
 export function namedAmong(requests: readonly Message[]): Message[] {
   const named = new Set(requests.filter(isNamedProbe))
@@ -56,7 +56,9 @@ export function namedAmong(requests: readonly Message[]): Message[] {
   const hasHiddenName = ({ bytes, transfer: { content = '' } }: Message): boolean =>
     name !== null && sizes.has(bytes) && content.startsWith(name[0], name.index)
   const senders = new Set([...named].map(({ from }) => from))
-  return requests.filter((one) => named.has(one) || hasHiddenName(one) || !senders.has(one.from))
+  const answered = requests.filter(({ from, reply }) => reply && !senders.has(from))
+  const unnamed = new Set(answered.map(({ from }) => from))
+  return requests.filter((one) => named.has(one) || hasHiddenName(one) || unnamed.has(one.from))
 }
 
 export function hasProbeName(content: string): boolean {

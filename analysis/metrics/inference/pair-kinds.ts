@@ -146,15 +146,7 @@ export function pairKinds(requests: Kind, replies: Kind): Exchange | undefined {
   const inOrder = exchangeOf(requests, replies, undefined)
   if (byEcho === undefined || inOrder?.evidence !== 'prompt-reply') return byEcho ?? inOrder
   // A clock in both messages looks like an echo, but would lose the slow replies.
-  const isClock =
-    echoed < ECHOED_SHARE_MIN * inOrder.pairs.length ||
-    (echoed < clearCount(inOrder.pairs) && isSubset(byEcho.pairs, inOrder.pairs))
-  return isClock ? inOrder : byEcho
-}
-
-function isSubset(some: readonly Pair[], all: readonly Pair[]): boolean {
-  const replies = new Map(all.map(({ request, reply }) => [request, reply]))
-  return some.every(({ request, reply }) => (replies.get(request) ?? reply) === reply)
+  return echoed < ECHOED_SHARE_MIN * inOrder.pairs.length ? inOrder : byEcho
 }
 
 /**
@@ -162,7 +154,7 @@ function isSubset(some: readonly Pair[], all: readonly Pair[]): boolean {
  * share of the requests may be lost, and one kind of reply may serve several kinds of request.
  */
 function findEcho(requests: Kind, replies: Kind): Echo | undefined {
-  const areRepliesRarer = replies.messages.length < requests.answerable.length
+  const areRepliesRarer = replies.messages.length < requests.messages.length
   const [rarer, other] = areRepliesRarer ? [replies, requests] : [requests, replies]
   const { ofRequest, ofReply } = requests.routing
   const requestsBefore = (reply: Message): Message[] => {
@@ -292,11 +284,8 @@ function risesWithTime(messages: readonly Message[], field: Field): boolean {
 function evidenceOf(pairing: Pairing): Exchange['evidence'] | undefined {
   const { requests, replies, pairs, delaysNs, echo, isNew } = pairing
   const [lowNs, highNs] = [quantileSorted(delaysNs, 0.25), quantileSorted(delaysNs, 0.75)]
-  // On a single link, two timers are often close by chance.
-  const [busiest = []] = largestGroups(pairs, ({ request }) => BY_LINK.ofRequest(request), 1)
-  const isOneLink = busiest.length > 0.8 * pairs.length
   const gapNs = Math.min(requests.gapNs, replies.gapNs)
-  const promptNs = (PROMPT_SHARE_MAX * gapNs) / (isOneLink ? 8 : 1)
+  const promptNs = PROMPT_SHARE_MAX * gapNs
   const replyShare = pairs.length / replies.messages.length
   const isSteady =
     highNs <= Math.min(STEADY_SPREAD_MAX * lowNs, STEADY_GAPS_MAX * gapNs) &&
