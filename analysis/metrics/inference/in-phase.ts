@@ -16,25 +16,6 @@ type Context = {
 }
 
 const EVIDENCE_MIN = 8
-/** A true reply never precedes its request. Up to this share of them may seem to, by coincidence. */
-export const EARLY_SHARE_MAX = 0.15
-
-/** Whether many requests are unanswered because the message that would be their reply came just before them. */
-export function areRepliesEarly(
-  traffic: Traffic,
-  requests: readonly Message[],
-  windowNs: number,
-): boolean {
-  const replySizes = new Set(requests.map(({ reply }) => reply?.bytes))
-  const early = requests.filter(
-    ({ from, to, sentNs, reply }) =>
-      reply === undefined &&
-      sentBetween(traffic.link(to, from), sentNs - windowNs, sentNs).some(
-        (one) => !one.isReply && !one.reply && replySizes.has(one.bytes),
-      ),
-  )
-  return early.length > EARLY_SHARE_MAX * requests.length
-}
 
 /**
  * Whether the apparent replies may be heartbeats from timers in phase. `answered` holds the requests that have an

@@ -5,9 +5,8 @@
 import { median, quantileSorted, sum } from 'simple-statistics'
 import { firstWhere } from '../../statistics/first-where.ts'
 import { followsTimer } from './background-requests.ts'
-import { EARLY_SHARE_MAX } from './in-phase.ts'
 import { PAIRS_MIN, responseNs } from './inferred-cycle.ts'
-import { type Field, type FieldValue, largestGroups, spreadSample } from './message-fields.ts'
+import { type Field, type FieldValue, spreadSample } from './message-fields.ts'
 import { namedSides } from './message-names.ts'
 import { type Pair, pairInOrder, pairNeighbours, type Route } from './pair-in-order.ts'
 import { arrivalOf, type Message, sentBetween, type Traffic } from './pair-messages.ts'
@@ -31,7 +30,7 @@ export type Exchange = {
   readonly pairs: readonly Pair[]
   /** `steady-delay` proves nothing by itself: the next request can follow a reply just as steadily. */
   readonly evidence: 'echo' | 'prompt-reply' | 'steady-delay'
-  /** The values may agree without being echoed, because they rise like a clock, or many requests have the same. */
+  /** The values may agree without being echoed, because they rise like a clock. */
   readonly isEchoWeak: boolean
   /** The median time from a request's arrival until its reply is sent. */
   readonly delayNs: number
@@ -55,7 +54,8 @@ const ANSWERED_SHARE_MIN = 0.65
 const PAIRED_REPLY_SHARE_MIN = 0.4
 /** A true echo finds nearly all the pairs that their order finds. */
 const ECHOED_SHARE_MIN = 0.8
-const COMMON_SHARE_MIN = 0.25
+/** A true reply never precedes its request. Up to this share of them may seem to, by coincidence. */
+const EARLY_SHARE_MAX = 0.15
 const [UNIQUE_SHARE_MIN, NEW_SHARE_MIN, DIGITS_MAX] = [0.95, 0.85, 16]
 /** The last digit of a clock also wraps around. */
 const RISING_SHARE_MIN = 0.8
@@ -232,9 +232,7 @@ function exchangeOf(requests: Kind, replies: Kind, echo: Echo | undefined): Exch
   if (evidence === undefined) return undefined
   // Gossip among the requests must not make a counter look less like a clock, or a field that joins them would win.
   const answered = pairs.map(({ request }) => request).sort((a, b) => a.sentNs - b.sentNs)
-  const isEchoWeak =
-    echo !== undefined &&
-    (risesWithTime(answered, echo.inRequest) || hasCommonValue(requests.messages, echo.inRequest))
+  const isEchoWeak = echo !== undefined && risesWithTime(answered, echo.inRequest)
   return {
     requests: requests.messages,
     replies: replies.messages,
@@ -267,11 +265,6 @@ function followTimers(pairs: readonly Pair[], lowNs: number, highNs: number): bo
     link.slice(1).map((one, at) => Math.abs(responseNs(one) - responseNs(link[at] as Pair))),
   )
   return highNs > 1.05 * lowNs && median([0, ...changesNs]) < (highNs - lowNs) / 8
-}
-
-function hasCommonValue(messages: readonly Message[], field: Field): boolean {
-  const [commonest = []] = largestGroups(messages, field, 1)
-  return commonest.length > COMMON_SHARE_MIN * messages.length
 }
 
 function risesWithTime(messages: readonly Message[], field: Field): boolean {
