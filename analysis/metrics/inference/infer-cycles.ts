@@ -88,10 +88,9 @@ function withOtherForms(
   // Time and size cannot show a timeout where the kinds have found what may be a reply.
   const mayBeAnswered = new Set(byKind.undecided)
   const asked = new Set([...byKind.cycles.map(({ request }) => request), ...byKind.undecided])
-  const replySizes = new Set(known.map(({ reply }) => reply?.bytes))
-  // A known request's reply of the usual size would have been found by its kind, so such a message is gossip.
+  // A known request's reply would have been found by its kind or by `withOtherReplies`, so what follows it is gossip.
   const isOtherForm = (request: Transfer, reply: Transfer): boolean =>
-    unpaired.has(reply) && !(asked.has(request) && replySizes.has(reply.bytes))
+    unpaired.has(reply) && !asked.has(request)
   const added = byTime.cycles.filter(
     ({ request, reply }) =>
       unpaired.has(request) &&
