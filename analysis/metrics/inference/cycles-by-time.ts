@@ -11,7 +11,7 @@
 import { median } from 'simple-statistics'
 import { backgroundRequests } from './background-requests.ts'
 import { findRelays } from './find-relays.ts'
-import { areTimersInPhase } from './in-phase.ts'
+import { areRepliesEarly, areTimersInPhase } from './in-phase.ts'
 import {
   answeredOnly,
   cycleOf,
@@ -122,6 +122,7 @@ export function cyclesByTime(transfers: readonly Transfer[], vantage: Vantage = 
   if (
     // Two timers keep their distance as steadily as a slow reply does.
     (traffic.bySender.size === 2 && !observer && window.typicalNs > timer.periodNs / 16) ||
+    areRepliesEarly(traffic, delivered, windowNs) ||
     areTimersInPhase(traffic, pairs, { ...timer, isOnTimer, observer })
   ) {
     return { withheld: IN_PHASE }

@@ -16,6 +16,25 @@ type Context = {
 }
 
 const EVIDENCE_MIN = 8
+/** A true reply never precedes its request. Up to this share of them may seem to, by coincidence. */
+export const EARLY_SHARE_MAX = 0.15
+
+/** Whether many requests are unanswered because the message that would be their reply came just before them. */
+export function areRepliesEarly(
+  traffic: Traffic,
+  requests: readonly Message[],
+  windowNs: number,
+): boolean {
+  const replySizes = new Set(requests.map(({ reply }) => reply?.bytes))
+  const early = requests.filter(
+    ({ from, to, sentNs, reply }) =>
+      reply === undefined &&
+      sentBetween(traffic.link(to, from), sentNs - windowNs, sentNs).some(
+        (one) => !one.isReply && !one.reply && replySizes.has(one.bytes),
+      ),
+  )
+  return early.length > EARLY_SHARE_MAX * requests.length
+}
 
 /**
  * Whether the apparent replies may be heartbeats from timers in phase. `answered` holds the requests that have an
@@ -26,6 +45,7 @@ export function areTimersInPhase(
   answered: readonly Message[],
   context: Context,
 ): boolean {
+  if (!context.isOnTimer && !haveDistinctReplySizes(answered) && areLopsided(answered)) return true
   const oneSided = oneSidedRequests(answered, context)
   if (isSmallShare(oneSided, answered)) return lookLikeHeartbeats(traffic, answered, context)
   // Some members reply but are never replied to. Either they answer probes without sending any, or their heartbeat
@@ -43,6 +63,20 @@ export function areTimersInPhase(
     lookLikeHeartbeats(traffic, mutual, context) ||
     lookLikeHeartbeats(traffic, answered, context)
   )
+}
+
+/**
+ * Whether some member asks a peer far more often than that peer asks it, although both ask. The surplus is then gossip
+ * that the peer's timer happens to follow.
+ */
+function areLopsided(answered: readonly Message[]): boolean {
+  const byLink = Map.groupBy(answered, ({ from, to }) => `${from} ${to}`)
+  const surplus = answered.filter(({ from, to }) => {
+    const forth = byLink.get(`${from} ${to}`)?.length ?? 0
+    const back = byLink.get(`${to} ${from}`)?.length ?? 0
+    return back > 0 && forth - back > 3 * Math.sqrt(forth + back)
+  })
+  return !isSmallShare(new Set(surplus), answered)
 }
 
 function isSmallShare(subset: ReadonlySet<Message>, answered: readonly Message[]): boolean {

@@ -5,8 +5,9 @@
 import { median, quantileSorted, sum } from 'simple-statistics'
 import { firstWhere } from '../../statistics/first-where.ts'
 import { followsTimer } from './background-requests.ts'
+import { EARLY_SHARE_MAX } from './in-phase.ts'
 import { PAIRS_MIN, responseNs } from './inferred-cycle.ts'
-import { type Field, type FieldValue, spreadSample } from './message-fields.ts'
+import { type Field, type FieldValue, largestGroups, spreadSample } from './message-fields.ts'
 import { namedSides } from './message-names.ts'
 import { type Pair, pairInOrder, pairNeighbours, type Route } from './pair-in-order.ts'
 import { arrivalOf, type Message, sentBetween, type Traffic } from './pair-messages.ts'
@@ -30,7 +31,7 @@ export type Exchange = {
   readonly pairs: readonly Pair[]
   /** `steady-delay` proves nothing by itself: the next request can follow a reply just as steadily. */
   readonly evidence: 'echo' | 'prompt-reply' | 'steady-delay'
-  /** The values may agree without being echoed, because they rise like a clock. */
+  /** The values may agree without being echoed, because they rise like a clock, or many requests have the same. */
   readonly isEchoWeak: boolean
   /** The median time from a request's arrival until its reply is sent. */
   readonly delayNs: number
@@ -54,8 +55,7 @@ const ANSWERED_SHARE_MIN = 0.65
 const PAIRED_REPLY_SHARE_MIN = 0.4
 /** A true echo finds nearly all the pairs that their order finds. */
 const ECHOED_SHARE_MIN = 0.8
-/** A true reply never precedes its request. Up to this share of them may seem to, by coincidence. */
-const EARLY_SHARE_MAX = 0.15
+const COMMON_SHARE_MIN = 0.25
 const [UNIQUE_SHARE_MIN, NEW_SHARE_MIN, DIGITS_MAX] = [0.95, 0.85, 16]
 /** The last digit of a clock also wraps around. */
 const RISING_SHARE_MIN = 0.8
@@ -232,7 +232,9 @@ function exchangeOf(requests: Kind, replies: Kind, echo: Echo | undefined): Exch
   if (evidence === undefined) return undefined
   // Gossip among the requests must not make a counter look less like a clock, or a field that joins them would win.
   const answered = pairs.map(({ request }) => request).sort((a, b) => a.sentNs - b.sentNs)
-  const isEchoWeak = echo !== undefined && risesWithTime(answered, echo.inRequest)
+  const isEchoWeak =
+    echo !== undefined &&
+    (risesWithTime(answered, echo.inRequest) || hasCommonValue(requests.messages, echo.inRequest))
   return {
     requests: requests.messages,
     replies: replies.messages,
@@ -267,6 +269,11 @@ function followTimers(pairs: readonly Pair[], lowNs: number, highNs: number): bo
   return highNs > 1.05 * lowNs && median([0, ...changesNs]) < (highNs - lowNs) / 8
 }
 
+function hasCommonValue(messages: readonly Message[], field: Field): boolean {
+  const [commonest = []] = largestGroups(messages, field, 1)
+  return commonest.length > COMMON_SHARE_MIN * messages.length
+}
+
 function risesWithTime(messages: readonly Message[], field: Field): boolean {
   const values = messages.slice(-4 * SAMPLE_SIZE).flatMap((one) => field(one) ?? [])
   const rises = values.slice(1).filter((value, at) => value >= (values[at] ?? ''))
@@ -277,8 +284,11 @@ function risesWithTime(messages: readonly Message[], field: Field): boolean {
 function evidenceOf(pairing: Pairing): Exchange['evidence'] | undefined {
   const { requests, replies, pairs, delaysNs, echo, isNew } = pairing
   const [lowNs, highNs] = [quantileSorted(delaysNs, 0.25), quantileSorted(delaysNs, 0.75)]
+  // On a single link, two timers are often close by chance.
+  const [busiest = []] = largestGroups(pairs, ({ request }) => BY_LINK.ofRequest(request), 1)
+  const isOneLink = busiest.length > 0.8 * pairs.length
   const gapNs = Math.min(requests.gapNs, replies.gapNs)
-  const promptNs = PROMPT_SHARE_MAX * gapNs
+  const promptNs = (PROMPT_SHARE_MAX * gapNs) / (isOneLink ? 8 : 1)
   const replyShare = pairs.length / replies.messages.length
   const isSteady =
     highNs <= Math.min(STEADY_SPREAD_MAX * lowNs, STEADY_GAPS_MAX * gapNs) &&
