@@ -7,7 +7,7 @@ type Reply = Outcomes['replies'][number]
 
 type Counted = { readonly count: number }
 
-export const ANY_REPLY = { type: { request: '', words: [] }, bytes: 0 }
+const ANY_REPLY = { type: { request: '', words: [] }, bytes: 0 }
 
 export function countOf(items: readonly Counted[]): number {
   return sum(items.map(({ count }) => count))

@@ -28,7 +28,7 @@ const CELLS: Readonly<Record<string, string>> = {
   'compare --all':            '✗99      ✗99      ✗99      ✗99',
   'compare --cost':           '✗99      !1       .        .',
   'compare --cost --peers':   '✗99      !1       .        .',
-  bisect:                     '!3       !0       !0       !0',
+  bisect:                     '!3       !0       !0       !3',
   'bisect --cost':            '!0       !0       .        .',
   'bisect --case':            '!0       .        .        .',
   check:                      '✗99      !3       .        .',
