@@ -15,8 +15,8 @@ const BUNDLED = new RegExp(`^(?:@opentelemetry/|@oclif/core$|zod$)|${SMALL_LIBRA
 /** A bundle of its own, so that only the gRPC exporter pays for loading it. */
 const GRPC = '@grpc/grpc-js'
 const AUTOCOMPLETE = '@oclif/plugin-autocomplete'
-const ECHARTS = ['echarts/dist/echarts.min.js', 'echarts/dist/echarts.esm.min.mjs']
-/** The packages whose code is in those files. */
+const ECHARTS = 'node_modules/echarts/dist/echarts.min.js'
+/** The packages whose code is in that file. */
 const IN_ECHARTS = ['echarts', 'zrender', 'tslib']
 const REQUIRE = 'const require=process.getBuiltinModule("module").createRequire(import.meta.url);'
 /** oclif and zod store state on globalThis, which belongs to the library's host program. */
@@ -46,7 +46,7 @@ type Imports = ReadonlyMap<string, ReadonlySet<string>>
 export async function bundlePackages(imports: Imports, out: string): Promise<void> {
   const { results, patches } = await bundleImports(imports, out)
   patches.assertAllUsed()
-  for (const file of ECHARTS) cpSync(join('node_modules', file), join(out, 'node_modules', file))
+  cpSync(ECHARTS, join(out, ECHARTS))
   writeManifest(out, 'echarts', { './dist/*': './dist/*' })
   const inputs = results.flatMap(({ metafile }) => Object.keys(metafile.inputs))
   const folders = bundledFolders([...inputs, ...(await bundleAutocomplete(out))])

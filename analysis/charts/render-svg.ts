@@ -24,10 +24,10 @@ export async function renderSvg(chart: Chart, { palette, widthPx }: Picture): Pr
   }
 }
 
-/** Loads the single-file build, because the main entry's hundreds of modules take a second to load. */
+/** Loads the single file that pages embed, because the main entry's hundreds of modules take a second to load. */
 export async function loadEcharts(): Promise<typeof import('echarts')> {
   // @ts-expect-error echarts has types only for its main entry.
-  return await import('echarts/dist/echarts.esm.min.mjs')
+  return (await import('echarts/dist/echarts.min.js')).default
 }
 
 /** Labels may come from logs, and XML does not allow control characters, even as entities. */

@@ -45,6 +45,7 @@ export const COSTLY_FILES: readonly string[] = [
   'test/harness/cluster/hosts/launchers/ssh.test.ts',
   'test/harness/cluster/members/crash-watch.test.ts',
   'test/harness/cluster/packets/cycle-inference.property.test.ts',
+  'test/harness/cluster/packets/exchange-table.test.ts',
   'test/harness/cluster/processes/launched-process.test.ts',
   'test/harness/cluster/simulation/agent/simulated-cluster.test.ts',
   'test/harness/cluster/simulation/library/simulator-cluster.test.ts',
