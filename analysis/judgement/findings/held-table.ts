@@ -97,8 +97,19 @@ function presentOf<Value>(values: readonly (Value | undefined)[]): Value[] {
   return values.filter((one) => one !== undefined)
 }
 
+/** Gossip that comes back can pass for a reply, but only to a few of the messages. */
 function timedIn({ exchanges: [first] = [] }: RunRecord): Exchange | undefined {
-  return first?.isTimed ? first : undefined
+  return first?.isTimed && (first.answeredShare ?? 1) > 0.5 ? first : undefined
+}
+
+/** Undefined unless most of the base's runs have a value, and some of the candidate's. */
+function usualValues<Value>(
+  runs: Runs,
+  valueIn: (run: RunRecord) => Value | undefined,
+): Sides<Value[]> | undefined {
+  const values = onEachSide(runs, (side) => presentOf(side.map(valueIn)))
+  const isUsual = 2 * values.base.length > runs.base.length
+  return isUsual && values.candidate.length > 0 ? values : undefined
 }
 
 /** The mean rates, and whether the candidate's is far lower, beyond chance. */
@@ -112,8 +123,8 @@ function ratesOf(kinds: Omit<Counterparts, 'kind'>): Sides<number> & { isRarer: 
 }
 
 function rateRow(runs: Runs): Row[] {
-  const timed = onEachSide(runs, (side) => presentOf(side.map(timedIn)))
-  if (timed.base.length === 0 || timed.candidate.length === 0) return []
+  const timed = usualValues(runs, timedIn)
+  if (timed === undefined) return []
   const rates = ratesOf(timed)
   const row = heldRow(rates, rates.isRarer ? 'denied' : 'held', {
     id: 'exchanges.rate',
@@ -130,8 +141,8 @@ function rateRow(runs: Runs): Row[] {
 
 function habitRows(runs: Runs): Row[] {
   return HABITS.flatMap(([id, name, clause, shareIn]) => {
-    const shares = onEachSide(runs, (side) => presentOf(side.map(shareIn)))
-    if (shares.base.length === 0 || shares.candidate.length === 0) return []
+    const shares = usualValues(runs, shareIn)
+    if (shares === undefined) return []
     const usual = median(shares.base)
     const below = onEachSide(shares, (all) => ({
       runs: all.length,
@@ -162,6 +173,7 @@ function meshIn(run: RunRecord): number | undefined {
 
 /** The name of an untimed exchange of the base that the candidate's runs often time. A few such runs only widen the interval. */
 export function otherTimedKind(runs: Runs): string | undefined {
+  if (!usualValues(runs, ({ exchanges }) => exchanges?.find((one) => one.isTimed))) return undefined
   const isOftenTimed = (side: readonly (Exchange | undefined)[]): boolean =>
     side.filter((one) => one?.isTimed).length > side.length / 4
   const [timed, ...others] = counterpartsOf(runs.base, runs).filter(

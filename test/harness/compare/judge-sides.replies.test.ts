@@ -258,3 +258,17 @@ test('lost replies and replies of another type end the timing, although the RTT 
     'decided',
   ])
 })
+
+test('gossip that passes for replies in some runs holds the candidate to nothing', () => {
+  const sideWith = (timedRuns: number, probes: object, syncs = {}) =>
+    times(BLOCKS, (at) =>
+      run({ ...HEARTBEATS, ...(at < timedRuns ? table(probes, syncs) : { exchanges: [] }) }),
+    )
+  const isHeld = (base: object[], candidate: object[]) =>
+    unjudgedRequests({ base, candidate }).length > 0
+  const rare = sideWith(4, { count: 12, perSecond: 6 })
+  assert.ok(isHeld(sideWith(5, {}), rare))
+  assert.ok(!isHeld(sideWith(4, {}), rare))
+  assert.ok(!isHeld(sideWith(5, { answeredShare: 0.08 }), rare))
+  assert.ok(!isHeld(sideWith(4, {}), sideWith(4, { isTimed: undefined }, { isTimed: true })))
+})
