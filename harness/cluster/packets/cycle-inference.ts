@@ -249,11 +249,12 @@ export class CycleInference {
     const choice = this.#choice
     if (typeof choice === 'string')
       return kindNamed(choice, transport, this.#table.kindsIn(analysis))
+    if (choice?.transport !== transport) return undefined
     const [timed = []] = kindsOf(inference)
     const isNamed = timed.some(({ request, reply }) =>
       isTypedAsProbe(request.content, reply.content),
     )
-    if (choice?.transport !== transport || isNamed) return undefined
+    if (isNamed) return undefined
     const warm = transfers.filter(({ sentNs }) => sentNs >= this.#firstNs)
     return kindLike(choice, this.#table.kindsIn(analysis), warm)
   }
