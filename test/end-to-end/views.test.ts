@@ -1,6 +1,6 @@
 /** Each side is a view of the author's folder: it has their ignored files and their paths, and nothing leaks in or out. */
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, describe, type TestContext, test } from 'node:test'
@@ -18,6 +18,7 @@ const tuning = await tuneWorker()
 after(() => tuning[Symbol.asyncDispose]())
 
 const START = './member {address} {seeds}'
+const MOUNTER = join(import.meta.dirname, '../../harness/machine/views/mount-process.ts')
 /** Git renews the time of an object that it would have written. */
 const STATE =
   'find . -path ./.git/objects -prune -o -printf "%p %m %s %T@ %l\\n" | sort; find . -type f -exec cksum {} +'
@@ -385,4 +386,25 @@ describe('a derived build', { skip }, () => {
     sh(root, 'rm Makefile')
     await assert.rejects(codesAfter(member('new')), { suggestion: /--build/ })
   })
+})
+
+test('a file that another program removes while a view is mounted is left out', {
+  skip: skip || (process.getuid?.() !== 0 && 'needs root'),
+}, async () => {
+  await using folder = await temporaryFolder()
+  const at = (name: string): string => join(folder.path, name)
+  write(folder.path, { 'project/word': 'own', 'side/tree/word': 'old', file: '' })
+  const mount = (other: object): string => {
+    const project = { from: at('side/tree'), at: at('project'), isWritable: true, isNeeded: true }
+    const plan = { folder: project.at, layer: project.from, mounts: [project, other] }
+    // Descriptor 3 still leads to the folder, as that of a prepared mount does.
+    const script = `mkdir gone; exec 3<gone; rmdir gone; ${process.execPath} ${MOUNTER} 2>&1 && cat project/word`
+    const options = { cwd: folder.path, input: JSON.stringify(plan), encoding: 'utf8' } as const
+    return spawnSync('unshare', ['--mount', 'sh', '-c', script], options).stdout.trim()
+  }
+  const removed = { from: '/proc/self/fd/3/.', at: at('side'), isWritable: false }
+  assert.equal(mount(removed), 'old')
+  assert.equal(mount({ from: at('gone'), at: at('gone'), isWritable: true }), 'old')
+  assert.match(mount({ ...removed, isNeeded: true }), /side: no such file/)
+  assert.match(mount({ from: at('file'), at: at('side'), isWritable: false }), /side: invalid/)
 })

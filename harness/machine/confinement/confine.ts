@@ -69,7 +69,8 @@ export async function confine(checkout: Checkout): Promise<Confined> {
   ])
   const hasView = typeof view === 'object'
   if (!hasView && perl === undefined) {
-    throw new UserError(`nothing was built, because a build could change your files: ${lack}`, {
+    const cause = view === undefined ? lack : `${lack}; and as for a view, ${view}`
+    throw new UserError(`nothing was built, because a build could change your files: ${cause}`, {
       suggestion: `Use Linux 6.2 or later with Landlock and Perl, or allow namespaces (see swimbench doctor). ${UNCONFINED_ADVICE}`,
     })
   }

@@ -62,34 +62,38 @@ function overlay(lowerdir: string, upperdir: string, workdir: string): number {
   return call(what, FSMOUNT, context, 0, 0)
 }
 
-function prepare({ from, isWritable, upper, isNeeded }: Mount, workdir: string): number[] {
+function prepare({ from, at, isWritable, upper, isNeeded }: Mount, workdir: string): number[] {
   try {
     return [upper === undefined ? bind(from, isWritable) : overlay(from, upper, workdir)]
   } catch (error) {
     if (isNeeded) throw error
+    if (isWritable) return prepare({ from, at, isWritable: false }, workdir)
     // Another program may have removed it since it was listed.
-    return existsSync(from) ? [bind(from, false)] : []
+    if (existsSync(from)) throw error
+    return []
   }
 }
 
-function attach(fd: number, at: string): void {
-  makeMountPoint(at, fstatSync(fd).isDirectory())
-  call(at, MOVE_MOUNT, fd, '', AT_FDCWD, at, MOVE_MOUNT_F_EMPTY_PATH)
+function attach(fd: number, { at, isNeeded }: Pick<Mount, 'at' | 'isNeeded'>): void {
+  try {
+    makeMountPoint(at, fstatSync(fd).isDirectory())
+    call(at, MOVE_MOUNT, fd, '', AT_FDCWD, at, MOVE_MOUNT_F_EMPTY_PATH)
+  } catch (error) {
+    // The kernel refuses a source that another program has removed since it was prepared.
+    if (isNeeded || fstatSync(fd).nlink > 0) throw error
+  }
   closeSync(fd)
 }
 
 /** Each mount is prepared while its source can still be seen. */
 function mountAll({ folder, layer, mounts }: Plan): void {
   const prepared = mounts.flatMap((mount, number) =>
-    prepare(mount, join(dirname(layer), 'work', String(number))).map((fd) => ({
-      fd,
-      at: mount.at,
-    })),
+    prepare(mount, join(dirname(layer), 'work', String(number))).map((fd) => ({ fd, mount })),
   )
   makeReadOnly('/', AT_FDCWD, '/')
-  for (const { fd, at } of prepared) attach(fd, at)
+  for (const { fd, mount } of prepared) attach(fd, mount)
   // Our names for the view's files work inside it too.
-  attach(bind(folder, true), layer)
+  attach(bind(folder, true), { at: layer, isNeeded: true })
 }
 
 for await (const line of createInterface({ input: process.stdin })) {

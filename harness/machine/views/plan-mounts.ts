@@ -23,7 +23,7 @@ export type Mount = {
   readonly isWritable: boolean
   /** Makes it an overlay, and takes its writes. */
   readonly upper?: string
-  /** Without it there is no view. Any other mount is read-only if it fails. */
+  /** Without it there is no view. Any other mount is read-only if it fails, and is left out if its source is gone. */
   readonly isNeeded?: boolean
 }
 
