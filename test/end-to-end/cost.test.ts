@@ -18,9 +18,10 @@ import { memberlist } from '../../harness/subjects/memberlist/memberlist.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
 import { C_COMPILER_MISSING } from '../support/c-compiler.ts'
 import { cli } from '../support/cli.ts'
-import { cliInProcess } from '../support/cli-in-process.ts'
+import { cliInProcess, type InProcessOptions } from '../support/cli-in-process.ts'
 import { gitSandbox } from '../support/git-sandbox.ts'
 import { implementationMissing } from '../support/implementation-missing.ts'
+import { mockContext } from '../support/mock-executor.ts'
 import { untunedHeap, useMocks } from '../support/mocks.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { replaceProperty } from '../support/replace-property.ts'
@@ -194,33 +195,37 @@ test('plain compare of a library counts first, keeps that answer after Ctrl-C, a
   using _peers = replaceProperty(USUAL_PEERS, 'memberlist', 20)
   // Beside other tests, counting can take longer than its five minutes.
   t.mock.getter(Deadline.prototype, 'hasPassed', () => false)
-  const interruptedAt = async (note: RegExp, ...args: string[]) => {
-    let isSent = false
+  const compare = async (args: string[], options: InProcessOptions) => {
     const { code, stdout, stderr } = await cliInProcess(
       ['compare', ...args, '--no-explain', '--json', '--out', sandbox.at('out')],
-      {
-        cwd: sandbox.at('library'),
-        onOutput({ stderr }, kill) {
-          if (isSent || !note.test(stderr)) return
-          isSent = true
-          kill('SIGINT')
-        },
-      },
+      { cwd: sandbox.at('library'), ...options },
     )
-    assert.equal(code, 130, stderr)
     const { decision, cost, metrics } = JSON.parse(stdout)
-    assert.deepEqual([decision.mark, decision.exitCodes['any-regression']], ['bad', 99])
+    assert.deepEqual([decision?.mark, decision?.exitCodes['any-regression']], ['bad', 99], stderr)
     assert.match(cost.functions[0].name, /waste$/)
-    return { isCounted: stderr.includes('Counting instructions'), isTimed: metrics.length > 0 }
+    const isCounted = stderr.includes('Counting instructions')
+    return { code, isCounted, isTimed: metrics.length > 0 }
   }
-  assert.deepEqual(await interruptedAt(/^Regression/m, 'HEAD~1', 'HEAD'), {
+  const interruptAt = (note: RegExp): InProcessOptions => {
+    let isSent = false
+    return {
+      onOutput({ stderr }, kill) {
+        if (isSent || !note.test(stderr)) return
+        isSent = true
+        kill('SIGINT')
+      },
+    }
+  }
+  assert.deepEqual(await compare(['HEAD~1', 'HEAD'], interruptAt(/^(?:Regression|Timing)/m)), {
+    code: 130,
     isCounted: true,
     isTimed: false,
   })
   const swapped = ['compare', 'HEAD', 'HEAD~1', '--resume', 'latest', '--out', sandbox.at('out')]
   assert.equal((await cliInProcess(swapped, { cwd: sandbox.at('library') })).code, 2)
-  assert.deepEqual(await interruptedAt(/^1[–/]\d/m, '--resume', 'latest'), {
-    isCounted: false,
-    isTimed: true,
-  })
+  // A worker that shares the CPU with other tests cannot keep up with a whole round of real members, which then starve all tests.
+  const resumed = await compare(['--resume', 'latest'], interruptAt(/^Timing HEAD~1/m))
+  assert.deepEqual([resumed.code, resumed.isCounted], [130, false])
+  const finished = await compare(['--resume', 'latest'], { executor: mockContext().executor })
+  assert.equal(finished.isTimed, true)
 })
