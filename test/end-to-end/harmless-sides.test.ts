@@ -96,5 +96,5 @@ for (const [step, outcome, path, advice, opened] of [
 
 test('without Landlock and a view, nothing is built', { skip }, async () => {
   const output = await tryIn({ user: 0, refused: ['unshare', 'perl'] }, () => 'echo >~/written')
-  assert.match(output, /^nothing was built.*SWIMBENCH_WRITABLE=\/\nunchanged/)
+  assert.match(output, /^nothing was built.*view.*\(refused\).*SWIMBENCH_WRITABLE=\/\nunchanged/)
 })
