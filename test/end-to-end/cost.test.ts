@@ -21,6 +21,7 @@ import { cli } from '../support/cli.ts'
 import { cliInProcess, type InProcessOptions } from '../support/cli-in-process.ts'
 import { gitSandbox } from '../support/git-sandbox.ts'
 import { implementationMissing } from '../support/implementation-missing.ts'
+import { interruptAt } from '../support/interrupt-at.ts'
 import { mockContext } from '../support/mock-executor.ts'
 import { untunedHeap, useMocks } from '../support/mocks.ts'
 import { networkMissing } from '../support/network-missing.ts'
@@ -206,26 +207,17 @@ test('plain compare of a library counts first, keeps that answer after Ctrl-C, a
     const isCounted = stderr.includes('Counting instructions')
     return { code, isCounted, isTimed: metrics.length > 0 }
   }
-  const interruptAt = (note: RegExp): InProcessOptions => {
-    let isSent = false
-    return {
-      onOutput({ stderr }, kill) {
-        if (isSent || !note.test(stderr)) return
-        isSent = true
-        kill('SIGINT')
-      },
-    }
-  }
-  assert.deepEqual(await compare(['HEAD~1', 'HEAD'], interruptAt(/^(?:Regression|Timing)/m)), {
-    code: 130,
-    isCounted: true,
-    isTimed: false,
+  const first = await compare(['HEAD~1', 'HEAD'], {
+    onOutput: interruptAt(/^(?:Regression|Timing)/m),
   })
+  assert.deepEqual(first, { code: 130, isCounted: true, isTimed: false })
   const swapped = ['compare', 'HEAD', 'HEAD~1', '--resume', 'latest', '--out', sandbox.at('out')]
   assert.equal((await cliInProcess(swapped, { cwd: sandbox.at('library') })).code, 2)
   // A worker that shares the CPU with other tests cannot keep up with a whole round of real members, which then starve all tests.
-  const resumed = await compare(['--resume', 'latest'], interruptAt(/^Timing HEAD~1/m))
+  const resumed = await compare(['--resume', 'latest'], {
+    onOutput: interruptAt(/^Timing HEAD~1/m),
+  })
   assert.deepEqual([resumed.code, resumed.isCounted], [130, false])
   const finished = await compare(['--resume', 'latest'], { executor: mockContext().executor })
-  assert.equal(finished.isTimed, true)
+  assert.deepEqual(finished, { code: 0, isCounted: false, isTimed: true })
 })
